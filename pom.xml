@@ -487,5 +487,28 @@
         <long.runs>true</long.runs>
       </properties>
     </profile>
+    <!-- Compiles without static analysis. The launcher builds this way; ./verify runs the checks. -->
+    <profile>
+      <id>unchecked</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override"/>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -27,11 +27,9 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- Not used yet: the architecture test looks at every module. -->
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-client</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
