@@ -61,7 +61,10 @@ final class BrokerRequestTable {
     static RequestTable.Builder of(Subjects subjects, BrokerThreads threads, LogLimiter noise) {
         BrokerFiles files = subjects.files();
         KnownNames names = new KnownNames(
-                files.topics(), files.groups(), subjects.clients().clients());
+                files.topics(),
+                files.groups(),
+                subjects.clients().clients(),
+                subjects.messaging().groups()::exists);
         Reports reports = new Reports(
                 files.offsets(), files.queues(), names, subjects.statistics(), subjects.identity(), threads.clock());
         Resetter resetter = new Resetter(files.offsets(), files.queues(), (group, topic, queueIds) -> {
@@ -79,7 +82,7 @@ final class BrokerRequestTable {
         new ClientHandlers(
                         clients.clients(),
                         clients.locks(),
-                        new GroupAdmission(files.groups(), files.topics(), threads.creating()),
+                        new GroupAdmission(files.groups(), files.topics(), threads.creating(), subjects.announced()),
                         clients.stuck(),
                         subjects.messaging().pulling()::subscribed)
                 .enter(table, threads.admin());

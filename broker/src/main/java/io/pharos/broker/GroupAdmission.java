@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets consumers into groups, and creates those that are new, each with the topic of its retries. What many consumers want
@@ -32,6 +34,7 @@ final class GroupAdmission implements HeartbeatGroups {
     private final Groups groups;
     private final Topics topics;
     private final Executor creating;
+    private final Supplier<CompletionStage<@Nullable Void>> registered;
 
     /** Groups that somebody waits for. */
     private final Set<String> wanted = ConcurrentHashMap.newKeySet();
@@ -42,8 +45,11 @@ final class GroupAdmission implements HeartbeatGroups {
      * Asks the tables each time.
      *
      * @param creating creates groups, which waits for the disk
+     * @param registered completes when the name servers have all topics: a consumer queries its retry route next
      */
-    GroupAdmission(Groups groups, Topics topics, Executor creating) {
+    GroupAdmission(
+            Groups groups, Topics topics, Executor creating, Supplier<CompletionStage<@Nullable Void>> registered) {
+        this.registered = registered;
         this.groups = groups;
         this.topics = topics;
         this.creating = creating;
@@ -64,11 +70,13 @@ final class GroupAdmission implements HeartbeatGroups {
         }
         List<String> counted = want(missing, host);
         try {
-            return CompletableFuture.runAsync(() -> create(missing), creating).whenComplete((created, failure) -> {
-                if (failure != null) {
-                    shares.giveBack(host, counted.size());
-                }
-            });
+            return CompletableFuture.runAsync(() -> create(missing), creating)
+                    .whenComplete((created, failure) -> {
+                        if (failure != null) {
+                            shares.giveBack(host, counted.size());
+                        }
+                    })
+                    .thenCompose(created -> registered.get());
         } catch (RejectedExecutionException full) {
             counted.forEach(wanted::remove);
             shares.giveBack(host, counted.size());

@@ -57,6 +57,11 @@ final class GroupRules implements PullGroups, RetryGroups {
         this.noise = noise;
     }
 
+    /** Whether a group exists, or is being created after its first use. */
+    boolean exists(String group) {
+        return wanted.contains(group) || groups.contains(group);
+    }
+
     @Override
     public Rights rightsOf(String group, String topic) {
         GroupConfig config = configOf(group);
@@ -66,11 +71,14 @@ final class GroupRules implements PullGroups, RetryGroups {
     @Override
     public @Nullable Subscribed subscribed(String group, String topic, long connectionId) {
         Member member = clients.member(group, connectionId);
-        if (member == null || !member.complete()) {
-            return clients.expected(group, topic);
-        }
         ConsumerGroup all = clients.group(group);
-        return all == null ? null : all.subscribed(member, topic);
+        if (member != null && member.complete()) {
+            return all == null ? null : all.subscribed(member, topic);
+        }
+        Subscribed expected = clients.expected(group, topic);
+        // Proxies and pooled clients send heartbeats and pulls over different connections.
+        boolean usesGroup = expected == null && member == null && !clients.isEvicted(connectionId);
+        return usesGroup && all != null ? all.subscribedByAny(topic) : expected;
     }
 
     @Override

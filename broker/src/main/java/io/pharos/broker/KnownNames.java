@@ -8,6 +8,7 @@ import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The topics, groups and subscriptions of this broker, by name. Thread-safe. */
@@ -15,8 +16,10 @@ final class KnownNames implements Directory {
     private final Topics topics;
     private final Groups groups;
     private final Clients clients;
+    private final Predicate<String> groupExists;
 
-    KnownNames(Topics topics, Groups groups, Clients clients) {
+    KnownNames(Topics topics, Groups groups, Clients clients, Predicate<String> groupExists) {
+        this.groupExists = groupExists;
         this.topics = topics;
         this.groups = groups;
         this.clients = clients;
@@ -29,7 +32,7 @@ final class KnownNames implements Directory {
 
     @Override
     public boolean hasGroup(String group) {
-        return groups.contains(group);
+        return groupExists.test(group);
     }
 
     @Override

@@ -14,11 +14,12 @@ import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.remoting.LogLimiter;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** The messages' way through the broker: in, out, and back again. */
-record Messaging(Sending sending, Retrying retrying, Pulling pulling) {
+record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules groups) {
     /** Topics that messages from one host may create: a tenth of what there may be. */
     private static final int MOST_TOPICS_OF_A_HOST = 25_000;
 
@@ -44,7 +45,9 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling) {
                 config.host(),
                 new WaitingRoom(StoreSetup.delays(config)));
         String name = config.get(BrokerKeys.BROKER_NAME);
-        Writability writability = new Writability(name, service.permission()::enforced);
+        Duration grace = Duration.ofSeconds(config.get(BrokerKeys.PERMISSION_GRACE_SECONDS));
+        Writability writability = new Writability(
+                name, service.permission()::enforced, topic -> files.topics().becameReadOnlyWithin(topic, grace));
         HostShares newTopics = new HostShares("topics", MOST_TOPICS_OF_A_HOST, "mqadmin updateTopic");
         Retrying retrying = new Retrying(
                 files.store(), files.topics(), groups, writability, settings, service.statistics(), newTopics);
@@ -68,12 +71,12 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling) {
                         service.clients().clients(),
                         service.clients().stuck(),
                         noise,
-                        files.groups()::contains),
+                        groups::exists),
                 pulls,
                 service.clock(),
                 service.statistics(),
                 service.reading());
-        return new Messaging(sending, retrying, pulling);
+        return new Messaging(sending, retrying, pulling, groups);
     }
 
     /**

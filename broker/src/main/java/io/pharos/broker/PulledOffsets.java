@@ -8,6 +8,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.store.QueueName;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -79,14 +80,30 @@ final class PulledOffsets implements Progress {
     }
 
     @Override
+    public boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
+        long groupOffset = find(group, topic, queueId).orElse(0);
+        return clients.positions().isStalePull(group, new QueueName(topic, queueId), connectionId, offset, groupOffset);
+    }
+
+    @Override
     public void commit(String group, String topic, int queueId, long offset) {
+        store(group, topic, queueId, offset, true);
+    }
+
+    @Override
+    public void commit(String group, String topic, int queueId, long offset, long connectionId) {
+        boolean isProgress = clients.positions().committed(group, new QueueName(topic, queueId), connectionId, offset);
+        store(group, topic, queueId, offset, !isProgress);
+    }
+
+    private void store(String group, String topic, int queueId, long offset, boolean mayRewind) {
         try {
             if (!groups.test(group)) {
                 throw new RequestFailed(
                         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                         "there is no such group yet; a heartbeat creates it, or mqadmin updateSubGroup");
             }
-            offsets.commit(group, topic, queueId, offset);
+            offsets.commit(group, topic, queueId, offset, mayRewind);
         } catch (RequestFailed refusal) {
             // The pull itself is answered all the same: its client has no place for this refusal.
             if (noise.allows()) {
@@ -105,6 +122,8 @@ final class PulledOffsets implements Progress {
     public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
         if (groups.test(group)) {
             offsets.pulled(group, topic, queueId, from, next);
+            long groupOffset = find(group, topic, queueId).orElse(0);
+            clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
             stuck.pulled(group, topic, queueId, connectionId);
         }
     }

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,11 @@ class ClientSetupTest {
         new ClientHandlers(
                         setup.clients(),
                         setup.locks(),
-                        new GroupAdmission(files.groups(), files.topics(), Runnable::run),
+                        new GroupAdmission(
+                                files.groups(),
+                                files.topics(),
+                                Runnable::run,
+                                () -> CompletableFuture.completedFuture(null)),
                         setup.stuck(),
                         connection -> false)
                 .enter(table, Runnable::run);

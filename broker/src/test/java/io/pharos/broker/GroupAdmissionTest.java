@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
@@ -35,7 +36,8 @@ class GroupAdmissionTest {
     @Test
     void aNewGroupIsCreatedWithTheTopicOfItsRetries() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         broker.groups.put(
                 new GroupConfig("wide", true, true, true, false, 4, 16, 0, 1, true, 0, 15, Map.of(), new TreeMap<>()));
 
@@ -59,7 +61,8 @@ class GroupAdmissionTest {
     @Test
     void whatManyConsumersWantAtOnceIsWrittenOnce() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         long topics = broker.topics.table().dataVersion().counter();
         long groups = broker.groups.table().dataVersion().counter();
         List<CompletionStage<?>> waiting = new ArrayList<>();
@@ -79,7 +82,8 @@ class GroupAdmissionTest {
     @Test
     void oneHostCannotUseUpTheGroupsThatThereMayBe() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         for (int i = 0; i < 25; i++) {
             assertThat(admission.create(many("a" + i), HOST)).isNotNull();
         }
@@ -92,7 +96,8 @@ class GroupAdmissionTest {
     @Test
     void aGroupIsOneOfAHostsShareHoweverManyConsumersComeWithIt() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         for (int i = 0; i < 30_000; i++) {
             assertThat(admission.create(members("shared"), HOST)).isNotNull();
         }
@@ -108,12 +113,16 @@ class GroupAdmissionTest {
     void whatAFullPoolRefusesIsNotCreatedWithWhatComesNext() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
         boolean[] full = {true};
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, task -> {
-            if (full[0]) {
-                throw new RejectedExecutionException("full");
-            }
-            task.run();
-        });
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups,
+                broker.topics,
+                task -> {
+                    if (full[0]) {
+                        throw new RejectedExecutionException("full");
+                    }
+                    task.run();
+                },
+                () -> CompletableFuture.completedFuture(null));
         for (int i = 0; i < 26; i++) {
             List<Membership> refused = many("refused" + i);
             assertThatThrownBy(() -> admission.create(refused, HOST)).isInstanceOf(RejectedExecutionException.class);
@@ -135,7 +144,8 @@ class GroupAdmissionTest {
     @Test
     void nobodyMayConsumeInAGroupThatIsNotThereWhereNoneIsCreated() throws IOException {
         GroupFixture broker = new GroupFixture(folder, false);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         broker.groups.put(GroupConfig.of("there"));
 
         assertThat(admission.isAllowed("there")).isTrue();
@@ -146,7 +156,8 @@ class GroupAdmissionTest {
     @Test
     void aNameThatIsNoneIsRefused() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, later::add);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
 
         assertThat(admission.isAllowed("new")).isTrue();
         assertThatThrownBy(() -> admission.isAllowed("../../x"))
@@ -157,7 +168,7 @@ class GroupAdmissionTest {
     @Test
     void theDirectoryKnowsTopicsGroupsAndWhatMembersSubscribeTogether() throws IOException {
         GroupFixture broker = new GroupFixture(folder, true);
-        KnownNames names = new KnownNames(broker.topics, broker.groups, broker.clients);
+        KnownNames names = new KnownNames(broker.topics, broker.groups, broker.clients, broker.groups::contains);
         broker.groups.put(GroupConfig.of("g"));
         broker.join(1, GroupFixture.member("g", Subscription.toTags("t1", "*", 1)), 0, false);
         broker.join(2, GroupFixture.member("g", Subscription.toTags("t2", "*", 1)), 0, false);

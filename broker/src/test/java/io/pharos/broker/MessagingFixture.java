@@ -309,6 +309,11 @@ public final class MessagingFixture
     }
 
     @Override
+    public boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
+        return true;
+    }
+
+    @Override
     public void endReset(String group, String topic, int queueId) {
         resets.remove(topic + queueId);
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.pull.PullGroups.Subscribed;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * what says nothing new takes no lock.
  */
 public final class Clients {
+    /** Bytes of the client memory budget for each read position; a position uses about a tenth of that. */
+    private static final int BYTES_PER_POSITION = 1_600;
+
     private final ClientSettings settings;
     private final Clock clock;
     private final ClientEvents events;
@@ -39,6 +43,7 @@ public final class Clients {
     private final Returning returning;
     private final Producers producers = new Producers();
     private final Remembered remembered;
+    private final ReadPositions positions;
     private final Refusals refusals = new Refusals();
 
     /** Orders changes of sessions and groups. Nobody outside is called with it held. */
@@ -68,6 +73,7 @@ public final class Clients {
         this.locks = locks;
         this.notified = notified;
         remembered = new Remembered(settings.mostBytes());
+        positions = new ReadPositions(settings.mostBytes() / BYTES_PER_POSITION);
         vigil = new Vigil(settings, clock);
         namesakes = new Namesakes(clock);
         returning = new Returning(clock);
@@ -232,6 +238,9 @@ public final class Clients {
             return;
         }
         refusals.end(session.connection.id());
+        if (Member.isSharing(member.membership())) {
+            positions.track(name, session.connection.id());
+        }
         boolean isExpected = returning.settle(name, session.clientId);
         effects.add(() -> events.joined(name, member));
         if (isExpected) {
@@ -273,6 +282,7 @@ public final class Clients {
     /** A client that was taken for gone is so from a group: it may have taken locks before anybody knew that it is back. */
     private void renounce(Session session, String group) {
         if (session.lost.remove(group) != null) {
+            positions.forget(group, session.connection.id());
             locks.release(group, session.clientId, session.connection.id());
         }
     }
@@ -294,6 +304,7 @@ public final class Clients {
         producers.set(session, Set.of());
         namesakes.remove(session);
         remembered.forget(session);
+        session.lost.keySet().forEach(group -> positions.forget(group, session.connection.id()));
         session.lost.clear();
         session.isLost = false;
     }
@@ -310,6 +321,9 @@ public final class Clients {
             groups.remove(name);
         } else {
             groups.put(name, rest);
+        }
+        if (why != Leaving.SILENT) {
+            positions.forget(name, session.connection.id());
         }
         Member elsewhere = rest.named(session.clientId);
         if (elsewhere == null || why == Leaving.UNREGISTERED || why == Leaving.DROPPED) {
@@ -466,6 +480,11 @@ public final class Clients {
         return session == null || session.isLost || session.members.containsKey(group);
     }
 
+    /** Whether a client on a connection was removed as unresponsive, and is not restored yet. */
+    public boolean isEvicted(long connectionId) {
+        return sessions.on(connectionId).stream().anyMatch(session -> session.isLost);
+    }
+
     /** The newest connection of a client, whether it consumes or produces; null when it has none. */
     public @Nullable Connection connectionOf(String clientId) {
         Session session = namesakes.newest(clientId);
@@ -475,6 +494,11 @@ public final class Clients {
     /** All groups with members, by name. */
     public Map<String, ConsumerGroup> groups() {
         return new TreeMap<>(groups);
+    }
+
+    /** The read positions of push consumers. */
+    public ReadPositions positions() {
+        return positions;
     }
 
     Producers producers() {

@@ -7,9 +7,12 @@ import io.pharos.protocol.broker.Subscription;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +34,7 @@ public final class ConsumerGroup {
     private final Map<Wish, PullGroups.Subscribed> counted = new ConcurrentHashMap<>(0);
 
     /** What any member wants, by topic: shared by those selections, as it is as long as all of them together. */
-    private final Map<String, TagSelection> wanted = new ConcurrentHashMap<>(0);
+    private final Map<String, PullGroups.Subscribed> wanted = new ConcurrentHashMap<>(0);
 
     /** Encoded once, however many members ask for it. */
     private volatile @Nullable ByteBuffer idList;
@@ -157,14 +160,34 @@ public final class ConsumerGroup {
                 : counted.computeIfAbsent(new Wish(member, topic), wish -> counting(own, topic));
     }
 
-    private PullGroups.Subscribed counting(PullGroups.Subscribed own, String topic) {
-        TagSelection any = wanted.computeIfAbsent(
+    /** The union of the members' subscriptions to a topic, with the newest version; null when no member has one. */
+    public PullGroups.@Nullable Subscribed subscribedByAny(String topic) {
+        PullGroups.Subscribed cached = wanted.get(topic);
+        if (cached != null) {
+            return cached;
+        }
+        List<PullGroups.Subscribed> all = members.values().stream()
+                .map(member -> member.subscribed(topic))
+                .filter(PullGroups.Subscribed::known)
+                .toList();
+        if (all.isEmpty()) {
+            return null;
+        }
+        PullGroups.Subscribed newest = Collections.max(all, Comparator.comparingLong(PullGroups.Subscribed::version));
+        return wanted.computeIfAbsent(
                 topic,
-                same -> TagSelection.anyOf(members.values().stream()
-                        .map(member -> member.subscribed(topic))
-                        .filter(PullGroups.Subscribed::known)
-                        .map(PullGroups.Subscribed::tags)
-                        .toList()));
+                same -> new PullGroups.Subscribed(
+                        true,
+                        newest.broadcasting(),
+                        newest.sharing(),
+                        newest.version(),
+                        TagSelection.anyOf(
+                                all.stream().map(PullGroups.Subscribed::tags).toList())));
+    }
+
+    private PullGroups.Subscribed counting(PullGroups.Subscribed own, String topic) {
+        TagSelection any =
+                Objects.requireNonNullElse(subscribedByAny(topic), own).tags();
         TagSelection tags = own.tags().beside(any, passedOver::increment);
         return new PullGroups.Subscribed(true, false, own.sharing(), own.version(), tags);
     }

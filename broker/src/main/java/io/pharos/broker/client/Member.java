@@ -7,6 +7,7 @@ import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Connection;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class Member {
         return selections;
     }
 
-    private static boolean isSharing(Membership membership) {
+    static boolean isSharing(Membership membership) {
         return !membership.isBroadcasting() && membership.isPushed();
     }
 
@@ -136,24 +137,26 @@ public final class Member {
                         : membership.equals(said));
     }
 
-    /** Whether both have the same topics with the same expressions. */
+    /** Whether both have the same topics with the same expressions, apart from retry topics, which clients add. */
     boolean subscribesAs(Member other) {
-        return subscriptions().keySet().equals(other.subscriptions().keySet())
-                && subscriptions().values().stream().allMatch(mine -> {
-                    Subscription theirs = other.subscriptions().get(mine.topic());
-                    return theirs != null && mine.selectsAs(theirs);
-                });
+        return isCoveredBy(other) && other.isCoveredBy(this);
+    }
+
+    private boolean isCoveredBy(Member other) {
+        return subscriptions().keySet().stream().allMatch(topic -> agreesOn(topic, other));
+    }
+
+    private boolean agreesOn(String topic, Member other) {
+        Subscription mine = subscriptions().get(topic);
+        Subscription theirs = other.subscriptions().get(topic);
+        return topic.startsWith(Names.RETRY) || (mine != null && theirs != null && mine.selectsAs(theirs));
     }
 
     /** A sentence that names the topics on which two members differ, the first three of them. */
     String differenceFrom(Member other) {
         Set<String> topics = new TreeSet<>(subscriptions().keySet());
         topics.addAll(other.subscriptions().keySet());
-        topics.removeIf(topic -> {
-            Subscription mine = subscriptions().get(topic);
-            Subscription theirs = other.subscriptions().get(topic);
-            return mine != null && theirs != null && mine.selectsAs(theirs);
-        });
+        topics.removeIf(topic -> agreesOn(topic, other));
         String named = topics.stream()
                 .limit(MOST_TOPICS)
                 .map(topic -> "topic[" + Quoted.bounded(topic) + "] as " + expression(topic) + " against "

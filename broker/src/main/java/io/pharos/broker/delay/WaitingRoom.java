@@ -47,7 +47,7 @@ public final class WaitingRoom {
         if (topic == null || queue == null || !queue.matches("[0-9]{1,9}")) {
             return null;
         }
-        properties.remove(MessageProperties.DELAY);
+
         return to(topic, Integer.parseInt(queue), waiting.toMessage(), properties);
     }
 

@@ -22,6 +22,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
+import io.pharos.store.QueueName;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +118,12 @@ public final class OffsetHandlers {
             throw new RequestFailed(
                     ResponseCode.QUERY_NOT_FOUND, "Not found, do not set to zero, maybe this group boot first");
         }
+        // After "not found" the client would query the end offset, and skip a message that arrives in between.
+        long end = queues.maxOffset(request.topic(), request.queueId());
+        if (queues.exists(request.topic(), request.queueId())
+                && end == queues.minOffset(request.topic(), request.queueId())) {
+            return found(end);
+        }
         // A queue from which nothing was deleted is young: its group begins with the first message.
         if (queues.minOffset(request.topic(), request.queueId()) <= 0
                 && queues.isInMemory(request.topic(), request.queueId(), 0)) {
@@ -132,7 +139,7 @@ public final class OffsetHandlers {
 
     private Reply update(UpdateConsumerOffset request, Exchange exchange) {
         try {
-            Reply reply = commit(request);
+            Reply reply = commit(request, exchange);
             // Who has enough to consume asks for nothing, and still says how far he is.
             clients.asked(
                     request.consumerGroup(),
@@ -155,7 +162,7 @@ public final class OffsetHandlers {
         }
     }
 
-    private Reply commit(UpdateConsumerOffset request) {
+    private Reply commit(UpdateConsumerOffset request, Exchange exchange) {
         if (!directory.hasGroup(request.consumerGroup())) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -165,13 +172,23 @@ public final class OffsetHandlers {
             throw new RequestFailed(
                     ResponseCode.TOPIC_NOT_EXIST, "Topic " + Quoted.bounded(request.topic()) + " not exist!");
         }
-        Commit outcome =
-                offsets.commit(request.consumerGroup(), request.topic(), request.queueId(), request.commitOffset());
+        String group = request.consumerGroup();
+        long connectionId = exchange.connection().id();
+        if (!exchange.command().isOneWay() && clients.member(group, connectionId) == null) {
+            // A tool may skip messages that an earlier reset would redeliver.
+            offsets.seek(group, request.topic(), request.queueId(), request.commitOffset());
+        }
+        boolean isProgress = clients.positions()
+                .committed(
+                        group, new QueueName(request.topic(), request.queueId()), connectionId, request.commitOffset());
+        Commit outcome = offsets.commit(group, request.topic(), request.queueId(), request.commitOffset(), !isProgress);
         return switch (outcome) {
             case TAKEN, SAME -> Reply.OK;
             case LOWER ->
-                noted("Offset " + request.commitOffset() + " is lower than the known one, which stays; reset"
-                        + " the offset to go back");
+                Reply.failed(
+                        ResponseCode.SYSTEM_ERROR,
+                        "offset " + request.commitOffset() + " is stale and was not stored: another client has moved"
+                                + " the group ahead in this queue; to rewind, reset the offset");
             case RESET_PENDING -> noted("Offset has been previously reset");
         };
     }

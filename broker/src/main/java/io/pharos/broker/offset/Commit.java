@@ -6,7 +6,7 @@ public enum Commit {
     TAKEN,
     /** It was the offset of the group already. */
     SAME,
-    /** The group has a higher offset, which stays: only a reset goes back. */
+    /** The group has a higher offset, which a forward-only commit does not replace. */
     LOWER,
     /** A reset waits for the consumer to come for it; what was consumed before that does not count, whoever had the queue then. */
     RESET_PENDING

@@ -161,6 +161,16 @@ public final class Offsets {
      *     first of a queue when there is no room for more
      */
     public Commit commit(String group, String topic, int queueId, long offset) {
+        return commit(group, topic, queueId, offset, false);
+    }
+
+    /**
+     * Stores a group's offset in a queue.
+     *
+     * @param mayRewind whether it replaces a higher offset
+     * @throws RequestFailed as {@link #commit(String, String, int, long)}
+     */
+    public Commit commit(String group, String topic, int queueId, long offset, boolean mayRewind) {
         GroupTopic key = new GroupTopic(group, topic);
         long end = checkedEnd("offset", key, queueId, offset);
         Progress before = table.find(key);
@@ -173,7 +183,7 @@ public final class Offsets {
                     "this broker has room for " + room.most()
                             + " offsets; delete groups and topics that nobody uses, or give it more PHAROS_HEAP");
         }
-        Commit outcome = settled(key, table.enter(key), queueId).commit(queueId, offset, end);
+        Commit outcome = settled(key, table.enter(key), queueId).commit(queueId, offset, end, mayRewind);
         if (isFirst) {
             room.takeForQueue();
         }

@@ -76,11 +76,11 @@ final class Progress {
     }
 
     /**
-     * Takes an offset unless it goes back.
+     * Stores an offset; a lower one only with {@code mayRewind}.
      *
      * @param end of the queue: a known offset beyond it is of messages that were lost, and gives way
      */
-    synchronized Commit commit(int queueId, long offset, long end) {
+    synchronized Commit commit(int queueId, long offset, long end, boolean mayRewind) {
         if (!offsets.containsKey(queueId)) {
             // Nobody had got this far in a deleted queue: it is a place in the new one.
             rereads.computeIfPresent(queueId, (queue, reread) -> offset > reread.until ? null : reread);
@@ -89,7 +89,7 @@ final class Progress {
             return Commit.RESET_PENDING;
         }
         Long known = offsets.get(queueId);
-        if (known != null && offset < known && known <= end) {
+        if (!mayRewind && known != null && offset < known && known <= end) {
             return Commit.LOWER;
         }
         if (known != null && offset == known) {

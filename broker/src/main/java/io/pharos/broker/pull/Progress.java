@@ -36,6 +36,16 @@ public interface Progress {
     /** Takes the offset that came with a pull. One that is not possible is not taken. */
     void commit(String group, String topic, int queueId, long offset);
 
+    /** The same with the sender's connection, by which a stale commit is recognized. */
+    default void commit(String group, String topic, int queueId, long offset, long connectionId) {
+        commit(group, topic, queueId, offset);
+    }
+
+    /** Whether a pull below the group's offset is provably stale, and not a deliberate rewind. */
+    default boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
+        return false;
+    }
+
     /** A pull from an offset was answered; the next one is to begin at another. */
     void pulled(String group, String topic, int queueId, long from, long next, long connectionId);
 }

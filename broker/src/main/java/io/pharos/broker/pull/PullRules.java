@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
+import io.pharos.store.MessageStore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class PullRules {
      *
      * @throws RequestFailed when the broker, the group or the topic forbids it, or there is no such queue
      */
-    void check(PullMessage request) {
+    void check(PullMessage request, MessageStore store) {
         if (!readable.getAsBoolean()) {
             throw forbidden("the broker[" + broker + "] pulling message is forbidden");
         }
@@ -67,7 +68,9 @@ public final class PullRules {
         if ((topic.permission() & Permission.READ) == 0) {
             throw forbidden("the topic[" + request.topic() + "] pulling message is forbidden");
         }
-        if (request.queueId() < 0 || request.queueId() >= topic.readQueues()) {
+        // Stored messages stay readable when their topic shrinks.
+        if (request.queueId() < 0
+                || (request.queueId() >= topic.readQueues() && !store.hasQueue(request.topic(), request.queueId()))) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "queueId[" + request.queueId() + "] is illegal, topic:[" + request.topic()

@@ -107,7 +107,7 @@ public final class Pulling implements ArrivalListener {
     }
 
     private CompletionStage<Reply> begin(PullMessage request, Exchange exchange) {
-        rules.check(request);
+        rules.check(request, store);
         progress.asked(
                 request.consumerGroup(),
                 request.topic(),
@@ -187,20 +187,42 @@ public final class Pulling implements ArrivalListener {
             progress.resume(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
         }
         if (request.has(PullMessage.COMMIT)) {
-            progress.commit(request.consumerGroup(), request.topic(), request.queueId(), request.commitOffset());
+            progress.commit(
+                    request.consumerGroup(),
+                    request.topic(),
+                    request.queueId(),
+                    request.commitOffset(),
+                    connection.id());
         }
         OptionalLong elsewhere = elsewhere(request);
         if (elsewhere.isPresent()) {
+            if (!isSharing && request.queueOffset() < elsewhere.getAsLong()) {
+                // A consumer that can seek is notified once. If it asks again, it rewinds on purpose.
+                progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
+            }
             return CompletableFuture.completedFuture(moved(request, elsewhere.getAsLong()));
         }
         if (!isSharing) {
             progress.seek(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
         } else {
-            // A push consumer never goes back: when it asks for what its group has consumed, another member has had the
-            // queue meanwhile, as when it was frozen, or has it now.
+            // Another member may have consumed the queue meanwhile, for example while this one was frozen.
             long consumed = progress.find(request.consumerGroup(), request.topic(), request.queueId())
                     .orElse(0);
-            if (request.queueOffset() < consumed && consumed <= maxOffset(request)) {
+            if (request.queueOffset() < consumed
+                    && consumed <= maxOffset(request)
+                    && progress.isStale(
+                            request.consumerGroup(),
+                            request.topic(),
+                            request.queueId(),
+                            request.queueOffset(),
+                            connection.id())) {
+                progress.pulled(
+                        request.consumerGroup(),
+                        request.topic(),
+                        request.queueId(),
+                        consumed,
+                        consumed,
+                        connection.id());
                 return CompletableFuture.completedFuture(
                         at(request, consumed, ResponseCode.PULL_RETRY_IMMEDIATELY, "CONSUMED_MEANWHILE"));
             }
@@ -457,7 +479,12 @@ public final class Pulling implements ArrivalListener {
             return new Reply(code, found.status().name(), answer.toExt(), Command.NO_BODY);
         }
         observer.given(request.consumerGroup(), request.topic(), request.queueId(), found.messages(), found.bytes());
-        return Reply.ok(answer.toExt(), new LentBody(found.buffers(), found::release));
+        return new Reply(
+                code,
+                found.status().name(),
+                answer.toExt(),
+                Command.NO_BODY,
+                new LentBody(found.buffers(), found::release));
     }
 
     private Reply moved(PullMessage request, long offset) {

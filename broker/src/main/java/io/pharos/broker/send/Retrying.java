@@ -83,13 +83,13 @@ public final class Retrying {
     }
 
     /**
-     * Answers CONSUMER_SEND_MSG_BACK.
+     * Answers CONSUMER_SEND_MSG_BACK, also on a read-only broker: no other broker has the message.
      *
      * @param host of the consumer
      * @param creating creates the topic that the message goes to, if it is not there
      */
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
-        writability.checkBroker();
+
         RetryGroups.Retry retry = groups.of(request.group());
         MessageRecord record = store.recordAt(request.physicalOffset())
                 .orElseThrow(() -> new RequestFailed(
@@ -118,7 +118,7 @@ public final class Retrying {
     }
 
     private CompletionStage<Reply> store(SendBack request, MessageRecord record, TopicConfig topic, boolean dead) {
-        writability.check(topic);
+        writability.checkTopic(topic);
         int level = dead ? 0 : request.delayLevel() > 0 ? request.delayLevel() : FIRST_LEVEL + record.reconsumeTimes();
         try {
             // The consumer goes on behind the message when it hears that this one is kept: no less will do than for a
@@ -167,7 +167,7 @@ public final class Retrying {
         }
         TopicConfig topic =
                 created(Names.DEAD_LETTERS + group, 1, message.bornHost().address());
-        writability.check(topic);
+        writability.checkTopic(topic);
         return new Message(
                 topic.name(),
                 0,

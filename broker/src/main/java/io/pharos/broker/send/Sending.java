@@ -170,6 +170,9 @@ public final class Sending {
         if (request.topic().length() > MAX_BATCH_TOPIC || request.topic().startsWith(Names.RETRY)) {
             throw illegal("a batch cannot go to topic[" + Quoted.bounded(request.topic()) + "]");
         }
+        if (settings.waiting().isDelayed(request.properties())) {
+            throw illegal("a batch cannot be delayed; send its messages one by one");
+        }
         List<BatchBody.Part> parts;
         try {
             parts = BatchBody.parts(request.body());
@@ -266,7 +269,7 @@ public final class Sending {
 
     private static int queueOf(SendMessage request, TopicConfig topic, Exchange exchange) {
         int queues = Math.max(topic.writeQueues(), topic.readQueues());
-        if (request.queueId() >= queues) {
+        if (request.queueId() >= queues || queues == 0) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "request queueId[" + request.queueId() + "] is illegal: topic[" + topic.name() + "] has " + queues

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * Whether a message may be stored: the broker's permission AND the topic's, looked at for every message. Thread-safe.
@@ -12,6 +13,7 @@ import java.util.function.IntSupplier;
 public final class Writability {
     private final String broker;
     private final IntSupplier brokerPermission;
+    private final Predicate<String> inGracePeriod;
 
     /**
      * Asks for the broker's permission each time.
@@ -19,6 +21,16 @@ public final class Writability {
      * @param broker name, for refusals
      */
     public Writability(String broker, IntSupplier brokerPermission) {
+        this(broker, brokerPermission, topic -> false);
+    }
+
+    /**
+     * The same with a grace period for topics.
+     *
+     * @param inGracePeriod whether a topic became read-only so recently that producers may still have the old route
+     */
+    public Writability(String broker, IntSupplier brokerPermission, Predicate<String> inGracePeriod) {
+        this.inGracePeriod = inGracePeriod;
         this.broker = broker;
         this.brokerPermission = brokerPermission;
     }
@@ -30,7 +42,12 @@ public final class Writability {
      */
     public void check(TopicConfig topic) {
         checkBroker();
-        if ((topic.permission() & Permission.WRITE) == 0) {
+        checkTopic(topic);
+    }
+
+    /** Checks only the topic's permission. */
+    void checkTopic(TopicConfig topic) {
+        if ((topic.permission() & Permission.WRITE) == 0 && !inGracePeriod.test(topic.name())) {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     "the topic[" + topic.name() + "] sending message is forbidden: its permission on broker[" + broker

@@ -15,6 +15,7 @@ import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,7 @@ public final class Topics {
 
     /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
-            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION"),
+            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED"),
             "cleanup.policy", Set.of("DELETE"),
             "queue.type", Set.of("SimpleCQ"));
 
@@ -55,6 +57,10 @@ public final class Topics {
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final Object writing = new Object();
+
+    /** When topics lost their write permission, in monotonic nanoseconds. */
+    private final Map<String, Long> readOnlySince = new ConcurrentHashMap<>();
+
     private volatile boolean autoCreate;
     private volatile State state = State.of(new TopicTable(DataVersion.NONE, new TreeMap<>(), new TreeMap<>()));
 
@@ -157,6 +163,12 @@ public final class Topics {
     public int writeQueues(String topic) {
         TopicConfig known = find(topic);
         return known == null ? 0 : Math.max(1, known.writeQueues());
+    }
+
+    /** Whether a topic lost its write permission less than {@code period} ago, since the broker started. */
+    public boolean becameReadOnlyWithin(String topic, Duration period) {
+        Long since = readOnlySince.get(topic);
+        return since != null && clock.monotonicNanos() - since < period.toNanos();
     }
 
     /** All topics by name; unmodifiable. */
@@ -316,6 +328,9 @@ public final class Topics {
                 if (!after.equals(before)) {
                     changed.put(topic.name(), after);
                     changes.add(new Change(before, after));
+                    if (before != null && (before.permission() & ~after.permission() & Permission.WRITE) != 0) {
+                        readOnlySince.put(topic.name(), clock.monotonicNanos());
+                    }
                 }
             }
             if (changes.isEmpty()) {
@@ -363,7 +378,7 @@ public final class Topics {
         }
         if (fault == null && !(isPossible(topic.readQueues()) && isPossible(topic.writeQueues()))) {
             fault = "topic[" + topic.name() + "] has " + topic.readQueues() + " read and " + topic.writeQueues()
-                    + " write queues; 1 to " + MOST_QUEUES + " are possible";
+                    + " write queues; 0 to " + MOST_QUEUES + " are possible";
         }
         if (fault == null && (topic.permission() & ~ALL_RIGHTS) != 0) {
             fault = "topic[" + topic.name() + "] has the permission " + topic.permission()
@@ -379,7 +394,7 @@ public final class Topics {
     }
 
     private static boolean isPossible(int queues) {
-        return queues >= 1 && queues <= MOST_QUEUES;
+        return queues >= 0 && queues <= MOST_QUEUES;
     }
 
     /**
@@ -417,5 +432,6 @@ public final class Topics {
         TopicTable changed = new TopicTable(old.dataVersion().next(clock.wallMillis()), topics, others);
         file.write(changed.encode());
         state = State.of(changed);
+        readOnlySince.keySet().retainAll(topics.keySet());
     }
 }

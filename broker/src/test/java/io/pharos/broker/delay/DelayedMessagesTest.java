@@ -108,7 +108,7 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void itIsWhatItWasButForItsDelay() throws Exception {
+    void aDeliveredMessageKeepsItsContentAndDelayLevel() throws Exception {
         send("one", 1);
         scheduler.advance(Duration.ofSeconds(1));
 
@@ -117,7 +117,7 @@ class DelayedMessagesTest {
         assertThat(record.reconsumeTimes()).isEqualTo(2);
         assertThat(MessageProperties.parse(record.properties()))
                 .containsEntry("KEYS", "k")
-                .doesNotContainKey("DELAY")
+                .containsEntry("DELAY", "1")
                 .doesNotContainKey("TIMER_DELAY_SEC");
     }
 

@@ -98,15 +98,16 @@ class OffsetHandlersTest {
     }
 
     @Test
-    void aCommitThatIsNotTakenSucceedsAndSaysWhy() {
+    void aRewindIsStoredUnlessAResetIsPending() {
         broker.ask(new UpdateConsumerOffset("G", "T", 0, 42));
 
         Reply lower = broker.ask(new UpdateConsumerOffset("G", "T", 0, 41));
+        assertThat(broker.offsets.find("G", "T", 0)).hasValue(41);
         broker.offsets.reset("G", "T", 0, 10);
         Reply pending = broker.ask(new UpdateConsumerOffset("G", "T", 0, 50));
 
         assertThat(lower.code()).isZero();
-        assertThat(lower.remark()).startsWith("Offset 41 is lower than the known one, which stays");
+        assertThat(lower.remark()).isNull();
         assertThat(pending.code()).isZero();
         assertThat(pending.remark()).isEqualTo("Offset has been previously reset");
         assertThat(broker.offsets.find("G", "T", 0)).hasValue(10);
@@ -123,15 +124,16 @@ class OffsetHandlersTest {
     }
 
     @Test
-    void aNewGroupHasNoOffsetWhereMessagesWereDeletedOrNeverCame() {
+    void aNewGroupHasNoOffsetWhereMessagesWereDeletedAndStartsAtTheEndOfAnEmptyQueue() {
         broker.queues.queue("T", 0, 1, 100);
 
         assertRefused(
                 broker.ask(new QueryConsumerOffset("G", "T", 0, null)),
                 22,
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
-        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 1, null)).code())
-                .isEqualTo(22);
+        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 1, null)).ext()).isEqualTo(ExtFields.of("offset", "0"));
+        broker.queues.queue("T", 1, 7, 7);
+        assertThat(broker.ask(new QueryConsumerOffset("G", "T", 1, null)).ext()).isEqualTo(ExtFields.of("offset", "7"));
         assertThat(broker.ask(new QueryConsumerOffset("G", "no", 0, null)).code())
                 .isEqualTo(22);
     }
@@ -158,7 +160,7 @@ class OffsetHandlersTest {
         assertThat(broker.ask(new UpdateConsumerOffset("G", "T", 0, 42)).code()).isZero();
         assertThat(broker.lookups).isEqualTo(1);
         assertThat(broker.ask(new QueryConsumerOffset("new", "T", 1, null)).code())
-                .isEqualTo(22);
+                .isZero();
         assertThat(broker.lookups).isEqualTo(2);
         broker.ask(new UpdateConsumerOffset("G", "T", 0, 43));
         broker.ask(new QueryConsumerOffset("new", "T", 1, null));

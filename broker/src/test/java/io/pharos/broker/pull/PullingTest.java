@@ -129,7 +129,7 @@ class PullingTest {
     }
 
     @Test
-    void aPushConsumerThatAsksForWhatItsGroupHasConsumedGoesOnBehindIt() {
+    void aStalePullResumesAtTheGroupOffset() {
         send(5);
         broker.subscribe(1, "*");
         broker.committed.put("T0", 3L);

@@ -181,11 +181,13 @@ class RetryingTest {
     }
 
     @Test
-    void aBrokerThatIsTakenOutTakesNothingBack() throws Exception {
+    void aReadOnlyBrokerAcceptsSendBacks() throws Exception {
         MessageRecord failed = stored(0);
         broker.permission = 4;
-        assertThat(sendBack(failed.physicalOffset(), 0, null).code()).isEqualTo(16);
-        assertThat(broker.topics.find("%RETRY%g")).isNull();
+        assertThat(sendBack(failed.physicalOffset(), 0, null).code()).isZero();
+        assertThat(sendBack(failed.physicalOffset(), -1, null).code()).isZero();
+        assertThat(broker.records("SCHEDULE_TOPIC_XXXX", 2)).hasSize(1);
+        assertThat(broker.records("%DLQ%g", 0)).hasSize(1);
     }
 
     @ParameterizedTest

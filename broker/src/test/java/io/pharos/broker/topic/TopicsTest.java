@@ -165,7 +165,7 @@ class TopicsTest {
                 "a/b | 4 | 6 | SINGLE_TAG | topic [a/b] may only have the characters a-z A-Z 0-9 % _ -",
                 "TBW102 | 4 | 6 | SINGLE_TAG | The topic[TBW102] is conflict with system topic.",
                 "c | 4 | 6 | SINGLE_TAG | The topic[c] is conflict with system topic.",
-                "T | 0 | 6 | SINGLE_TAG | topic[T] has 0 read and 0 write queues; 1 to 65535 are possible",
+                "T | -1 | 6 | SINGLE_TAG | topic[T] has -1 read and -1 write queues; 0 to 65535 are possible",
                 "T | 4 | 16 | SINGLE_TAG | topic[T] has the permission 16; it is the sum of 4 to read and 2 to write",
                 "T | 4 | -1 | SINGLE_TAG | topic[T] has the permission -1; it is the sum of 4 to read and 2 to write",
                 "T | 4 | 6 | NONE | topic[T] has the topicFilterType[NONE]; it is one of [MULTI_TAG, SINGLE_TAG]"

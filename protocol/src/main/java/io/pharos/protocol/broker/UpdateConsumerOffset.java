@@ -9,7 +9,7 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * UPDATE_CONSUMER_OFFSET (15): commits where a group goes on in a queue; usually one-way.
  *
- * <p>Answers: 0, with a remark when the offset was not taken (a reset waits for its consumer, or a higher one is known);
+ * <p>Answers: 0, with a remark when the offset was not taken (a reset waits for its consumer); 1 for a stale commit;
  * 17 and 26 for an unknown topic or group; 29 for an offset that the queue cannot have. Source: the original's {@code
  * UpdateConsumerOffsetRequestHeader}.
  *

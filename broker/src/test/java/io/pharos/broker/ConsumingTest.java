@@ -1,0 +1,163 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.Membership;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.broker.UnregisterClient;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rewinds, stale requests and new groups, over real connections to one shared broker. */
+class ConsumingTest {
+    @TempDir
+    private static Path folder;
+
+    private static BrokerRig first;
+    private static BrokerRig second;
+    private static Broker broker;
+
+    /** The topic and the group of the running test. */
+    private String name;
+
+    @BeforeAll
+    static void start() throws Exception {
+        first = new BrokerRig();
+        second = new BrokerRig();
+        broker = first.broker(folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        second.close();
+        first.close();
+    }
+
+    @BeforeEach
+    void sendTenMessages(TestInfo test) throws Exception {
+        name = test.getTestMethod().orElseThrow().getName();
+        for (int i = 0; i < 10; i++) {
+            assertThat(first.send(broker, name, "m" + i, "").code()).isZero();
+        }
+    }
+
+    private void join(BrokerRig client, String clientId) throws Exception {
+        Membership member = new Membership(
+                name,
+                "CONSUME_PASSIVELY",
+                "CLUSTERING",
+                null,
+                false,
+                new TreeMap<>(Map.of(name, Subscription.toTags(name, "*", 1))));
+        HeartBeatBody body =
+                new HeartBeatBody(clientId, new TreeSet<>(), new TreeMap<>(Map.of(name, member)), 0, false);
+        assertThat(client.ask(broker, new HeartBeat(ByteBuffer.wrap(body.encode())))
+                        .code())
+                .isZero();
+    }
+
+    /** Pulls two messages, and commits an offset above zero. */
+    private Command pull(BrokerRig client, long offset, long commit) throws Exception {
+        int flags = commit > 0 ? PullMessage.COMMIT : 0;
+        return client.ask(
+                broker, new PullMessage(false, name, name, 0, offset, 2, flags, commit, 0, null, 1, "TAG", null));
+    }
+
+    private Command pullWith(String subscription) throws Exception {
+        return first.ask(
+                broker,
+                new PullMessage(
+                        false, name, name, 0, 0, 2, PullMessage.SUBSCRIPTION, 0, 0, subscription, 1, "TAG", null));
+    }
+
+    private int commit(BrokerRig client, long offset) throws Exception {
+        return client.ask(broker, new UpdateConsumerOffset(name, name, 0, offset))
+                .code();
+    }
+
+    private void assertOffset(long offset) throws Exception {
+        assertThat(first.ask(broker, new QueryConsumerOffset(name, name, 0, false))
+                        .ext()
+                        .get("offset"))
+                .isEqualTo(Long.toString(offset));
+    }
+
+    @Test
+    void aNewGroupCommitsRightAfterItsFirstPullAndRewinds() throws Exception {
+        assertThat(pullWith("*").remark()).isEqualTo("FOUND");
+        assertThat(commit(first, 9)).isZero();
+        assertThat(commit(first, 3)).isZero();
+        assertOffset(3);
+    }
+
+    @Test
+    void aPushConsumerReplaysFromItsOwnOffset() throws Exception {
+        join(first, "a");
+        pull(first, 8, 0);
+        commit(first, 10);
+
+        assertThat(BrokerRig.bodies(pull(first, 4, 0))).containsExactly("m4", "m5");
+        assertThat(BrokerRig.bodies(pull(first, 6, 0))).containsExactly("m6", "m7");
+        assertThat(BrokerRig.bodies(pull(first, 8, 6))).containsExactly("m8", "m9");
+        assertOffset(6);
+    }
+
+    @Test
+    void aPushConsumerRewindsByCommit() throws Exception {
+        join(first, "a");
+        pull(first, 0, 0);
+        commit(first, 2);
+
+        assertThat(commit(first, 1)).isZero();
+        assertOffset(1);
+    }
+
+    @Test
+    void aFormerOwnerDoesNotUndoTheProgressOfItsSuccessor() throws Exception {
+        join(first, "a");
+        join(second, "b");
+        pull(first, 0, 0);
+        pull(second, 6, 0);
+        commit(second, 8);
+
+        assertThat(commit(first, 1)).isEqualTo(ResponseCode.SYSTEM_ERROR);
+        assertThat(PullMessage.Answer.from(pull(first, 2, 2).ext()).nextOffset())
+                .isEqualTo(8);
+        assertThat(BrokerRig.bodies(pull(first, 8, 2))).containsExactly("m8", "m9");
+        assertOffset(8);
+    }
+
+    @Test
+    void aRestartedConsumerIsNotStale() throws Exception {
+        join(first, "a");
+        pull(first, 0, 0);
+        commit(second, 8);
+        first.ask(broker, new UnregisterClient("a", null, name));
+        join(first, "a");
+
+        assertThat(BrokerRig.bodies(pull(first, 2, 0))).containsExactly("m2", "m3");
+    }
+
+    @Test
+    void aPullUsesTheHeartbeatOfAnotherConnection() throws Exception {
+        join(first, "a");
+
+        assertThat(BrokerRig.bodies(pull(second, 0, 0))).containsExactly("m0", "m1");
+    }
+}
