@@ -16,6 +16,12 @@
       <artifactId>pharos-remoting</artifactId>
     </dependency>
     <dependency>
+      <!-- Self-signed server certificates. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

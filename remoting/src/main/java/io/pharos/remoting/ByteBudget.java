@@ -32,4 +32,8 @@ final class ByteBudget {
     long used() {
         return used.get();
     }
+
+    long limit() {
+        return limit;
+    }
 }

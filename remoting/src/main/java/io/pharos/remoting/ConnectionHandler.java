@@ -72,6 +72,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private @Nullable ChannelConnection connection;
     private @Nullable String announcedPeer;
     private @Nullable Pace pace;
+    private @Nullable InboundThrottle throttle;
     private boolean hidesPeer;
     private int inFlight;
     private boolean reading;
@@ -96,6 +97,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         this.heardNanos = activeNanos;
     }
 
+    /** Enables back-pressure for large frames. Call before the first read. */
+    void throttleBy(InboundLimiter limiter, Channel channel) {
+        throttle = new InboundThrottle(limiter, this, channel, shared);
+    }
+
+    private void releasePermit() {
+        if (throttle != null) {
+            throttle.release();
+        }
+    }
+
+    private boolean isThrottled() {
+        return throttle != null && throttle.isPaused();
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
@@ -114,6 +130,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             ticket.release();
         }
         assembler.release();
+        releasePermit();
         output.end();
         ChannelConnection ended = connection;
         CloseCause cause = CloseCause.PEER;
@@ -146,6 +163,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         } catch (MalformedFrame malformed) {
             malformed(malformed.getMessage());
         }
+        if (throttle != null) {
+            throttle.afterRead(assembler.missingBytes());
+        }
         if (!framed) {
             // A part of a long frame is a sign of life too.
             HEARD.lazySet(this, shared.clock().monotonicNanos());
@@ -160,6 +180,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public boolean frame(ByteBuf owner, ByteBuffer frame) throws MalformedFrame {
+        releasePermit();
         ChannelConnection from = opened();
         int size = frame.remaining();
         if (ticket == null && Farewell.is(frame)) {
@@ -313,7 +334,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     /** Reads, or stops reading, as everything that may hold it up allows. */
     void followReading() {
-        boolean held = isHeldUp() || (pace != null && pace.holds());
+        boolean held = isHeldUp() || isThrottled() || (pace != null && pace.holds());
         attached().channel().config().setAutoRead(finishing || !held);
     }
 
@@ -365,7 +386,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             closeSlowReader();
             return;
         }
-        if (uptake.goesOn(attached().channel()) || backlog.isFull()) {
+        if (throttle != null) {
+            throttle.closeIfStalled(nowNanos);
+        }
+        if (uptake.goesOn(attached().channel()) || backlog.isFull() || isThrottled()) {
             // It is not read while much is queued for it, so this is the only sign of life that it can give.
             silencedByUs(nowNanos);
         }
@@ -394,6 +418,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         }
         finishing = true;
         assembler.release();
+        releasePermit();
         ChannelHandlerContext ctx = attached();
         ctx.channel().config().setAutoRead(true);
         output.flush(ctx);

@@ -7,12 +7,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.access.AddressList;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,9 +42,9 @@ final class Detector extends ChannelInboundHandlerAdapter {
      * What a server decides connections by.
      *
      * @param proxies whose headers are believed; null for everybody's
-     * @param tlsContext the present one; gives null when there is no certificate
+     * @param tlsContext the present one; incomplete while a self-signed certificate is being generated
      */
-    record Setup(@Nullable AddressList proxies, TlsMode mode, Supplier<@Nullable SslContext> tlsContext) {}
+    record Setup(@Nullable AddressList proxies, TlsMode mode, Supplier<CompletableFuture<SslContext>> tlsContext) {}
 
     Detector(ConnectionHandler connection, Shared shared, Setup setup, Admission.Ticket ticket) {
         this.connection = connection;
@@ -165,17 +165,42 @@ final class Detector extends ChannelInboundHandlerAdapter {
             refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "plain peer where TLS is a must");
             return;
         }
-        SslContext context =
-                tls && setup.mode() != TlsMode.DISABLED ? setup.tlsContext().get() : null;
-        if (tls && context == null) {
+        if (!tls) {
+            handOver(ctx, bytes);
+        } else if (setup.mode() == TlsMode.DISABLED) {
             bytes.release();
-            refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "TLS peer where TLS is off or has no certificate");
+            refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "TLS peer where TLS is off");
+        } else {
+            keep(ctx, bytes);
+            ctx.channel().config().setAutoRead(false);
+            var unused = setup.tlsContext()
+                    .get()
+                    .whenCompleteAsync((context, failure) -> startTls(ctx, context, failure), ctx.executor());
+        }
+    }
+
+    private void startTls(ChannelHandlerContext ctx, @Nullable SslContext context, @Nullable Throwable failure) {
+        ByteBuf hello = first;
+        if (hello == null) {
+            return; // Already closed or handed over.
+        }
+        if (context == null) {
+            refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "no TLS certificate, set tls.server.certPath: " + failure);
             return;
         }
-        if (context != null) {
-            SslHandler handler = context.newHandler(ctx.alloc());
-            ctx.pipeline().addAfter(ctx.name(), null, handler);
+        try {
+            ctx.pipeline().addAfter(ctx.name(), null, context.newHandler(ctx.alloc()));
+        } catch (RuntimeException unusable) {
+            ctx.fireExceptionCaught(unusable);
+            return;
         }
+        first = null;
+        ctx.channel().config().setAutoRead(true);
+        handOver(ctx, hello);
+        ctx.fireChannelReadComplete();
+    }
+
+    private void handOver(ChannelHandlerContext ctx, ByteBuf bytes) {
         ctx.fireChannelRead(bytes);
         ctx.pipeline().remove(this);
     }

@@ -83,6 +83,11 @@ final class FrameAssembler {
         }
     }
 
+    /** Bytes that the current frame still lacks; 0 if there is none, or too little of it to count against the budget. */
+    int missingBytes() {
+        return parts != null && reserved > 0 ? Math.max(0, expected - arrived) : 0;
+    }
+
     /** Forgets what is incomplete. */
     void release() {
         if (stalled != null) {

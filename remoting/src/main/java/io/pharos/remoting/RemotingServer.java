@@ -2,7 +2,6 @@ package io.pharos.remoting;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -41,8 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
     private static final int ACCEPTS_PER_TURN = 256;
-    private static final int FIRST_READ = 2048;
-    private static final int LARGEST_READ = 256 * 1024;
 
     /** Reads of one connection before the others of its loop have their turn. */
     private static final int READS_PER_TURN = 2;
@@ -54,6 +51,7 @@ public final class RemotingServer implements AutoCloseable {
 
     private final RemotingServerConfig config;
     private final Shared shared;
+    private final InboundLimiter inbound;
     private final Admission admission;
     private final MultiThreadIoEventLoopGroup acceptor;
     private final MultiThreadIoEventLoopGroup group;
@@ -89,6 +87,7 @@ public final class RemotingServer implements AutoCloseable {
                 limiter(builder, "connections"),
                 new AtomicLong(),
                 new AtomicBoolean());
+        inbound = new InboundLimiter(shared.partialFrames());
         admission = new Admission(
                 config.maxConnections(), config.maxConnectionsPerPeer(), rates(builder), this::endIfEmpty);
         TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.scheduler, tasks::add);
@@ -252,8 +251,7 @@ public final class RemotingServer implements AutoCloseable {
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(256, FIRST_READ, LARGEST_READ)
-                                .maxMessagesPerRead(READS_PER_TURN))
+                        new ReadBufferAllocator(inbound).maxMessagesPerRead(READS_PER_TURN))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(config.writeBufferLow(), config.writeBufferHigh()));
@@ -319,6 +317,7 @@ public final class RemotingServer implements AutoCloseable {
                 return;
             }
             ConnectionHandler handler = new ConnectionHandler(shared, sweepOf(channel.eventLoop()), ticket, channel);
+            handler.throttleBy(inbound, channel);
             channel.pipeline().addLast(new Detector(handler, shared, setup, ticket), handler);
         }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxQueuedBytesInAll bytes queued for all peers beyond {@code writeBufferHigh} each, without what is lent from files; a
  *     peer for which more than it leaves to others is queued is closed. By default a sixth of the memory for network buffers, but not less than two frames
  * @param maxPartialBytes bytes of frames that have not arrived in full, or wait because their peer reads no answers, over all
- *     connections, beyond which one that sends more is closed; by default a third of the memory for network buffers, which all share,
+ *     connections. Back-pressure starts at a quarter of it, and a connection that still exceeds it is closed;
+ *     by default a third of the memory for network buffers, which all share,
  *     but not less than two frames and not more than 256 MiB
  * @param maxUnansweredBytes bytes of requests that wait for their answers, over all connections: of those that wait for a
  *     thread, and of all that take 16 KiB and more; a connection that has more than it leaves to others gets no further one,

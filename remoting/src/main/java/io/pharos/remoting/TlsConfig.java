@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a server. There is no self-signed test certificate, unlike in the original: without {@code certificate} and
- * {@code key} a TLS peer is closed.
+ * TLS of a server. Without a {@code certificate}, TLS peers are served with a self-signed one, as by Apache
+ * RocketMQ. Generating it needs the optional dependency {@code org.bouncycastle:bcpkix-jdk18on}.
  *
  * @param mode which peers are served
  * @param certificate PEM file with the certificate chain, own certificate first; null for none

@@ -17,6 +17,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +37,7 @@ final class TlsContexts {
     private final @Nullable TlsConfig config;
     private volatile @Nullable SslContext current;
     private byte[] tried = new byte[0];
+    private @Nullable CompletableFuture<SslContext> selfSigned;
 
     private TlsContexts(@Nullable TlsConfig config) {
         this.config = config;
@@ -87,10 +91,31 @@ final class TlsContexts {
         }
     }
 
-    /** The context for the next connection; null when there is no certificate. */
-    @Nullable
-    SslContext current() {
-        return current;
+    /** The context for the next connection. A self-signed one is generated on first use, to keep startup fast. */
+    CompletableFuture<SslContext> current() {
+        SslContext configured = current;
+        return configured == null ? selfSigned() : CompletableFuture.completedFuture(configured);
+    }
+
+    private synchronized CompletableFuture<SslContext> selfSigned() {
+        if (selfSigned == null) {
+            selfSigned = CompletableFuture.supplyAsync(
+                    this::buildSelfSigned, task -> new Thread(task, "tls-certificate").start());
+        }
+        return selfSigned;
+    }
+
+    private SslContext buildSelfSigned() {
+        TlsConfig tls = Objects.requireNonNull(config, "TLS is disabled");
+        try {
+            SelfSignedCertificate own =
+                    SelfSignedCertificate.generate(tls.ciphers().stream().anyMatch(cipher -> cipher.contains("RSA")));
+            LOG.warn(
+                    "serving TLS with a self-signed certificate that clients cannot verify remedy=[set tls.server.certPath and tls.server.keyPath]");
+            return build(tls, new KeyAndChain(own.key(), List.of(own.certificate())));
+        } catch (GeneralSecurityException | IOException failure) {
+            throw new CompletionException(failure);
+        }
     }
 
     private synchronized void reloadIfChanged() {
@@ -117,7 +142,10 @@ final class TlsContexts {
     }
 
     private static SslContext build(TlsConfig config) throws IOException, GeneralSecurityException {
-        KeyAndChain own = KeyAndChain.read(config.certificate(), config.key(), config.keyPassword());
+        return build(config, KeyAndChain.read(config.certificate(), config.key(), config.keyPassword()));
+    }
+
+    private static SslContext build(TlsConfig config, KeyAndChain own) throws IOException, GeneralSecurityException {
         SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain())
                 .sslProvider(SslProvider.JDK)
                 .protocols(config.protocols().isEmpty() ? MODERN : config.protocols())

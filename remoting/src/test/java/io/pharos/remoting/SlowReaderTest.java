@@ -139,7 +139,7 @@ class SlowReaderTest {
     @ValueSource(ints = {600, 8_000, 200_000})
     void unfinishedFramesOfManyPeersAreBounded(int step) throws Exception {
         int limit = 1 << 20;
-        int each = 800_000;
+        int each = 1_200_000;
         byte[] start = {0, (byte) 0xF0, 0, 0};
         try (Rig rig = new Rig(config -> config.maxPartialBytes(limit))) {
             try (Raw first = new Raw(rig.server.port());

@@ -35,7 +35,7 @@ class TlsTest {
         RemotingClientConfig config =
                 tls == null ? RemotingClientConfig.DEFAULT : RemotingClientConfig.DEFAULT.withTls(tls);
         try (RemotingClient client = new RemotingClient("tls-client", config, Clock.system(), rig.scheduler)) {
-            assertThat(Ping.textOf(client.call(rig.address, Ping.echo("secure"), Duration.ofSeconds(5))
+            assertThat(Ping.textOf(client.call(rig.address, Ping.echo("secure"), Duration.ofSeconds(50))
                             .get(60, TimeUnit.SECONDS)))
                     .isEqualTo("secure");
         }
@@ -59,10 +59,11 @@ class TlsTest {
     }
 
     @Test
-    void permissiveWithoutACertificateClosesTlsPeers() throws Exception {
+    void servesASelfSignedCertificateWhenNoneIsConfigured() throws Exception {
         try (Rig rig = new Rig(config -> config.tls(TlsConfig.of(TlsMode.PERMISSIVE)))) {
             echo(rig, null);
-            refused(rig, TlsClientConfig.trustingAnybody());
+            echo(rig, TlsClientConfig.trustingAnybody());
+            refused(rig, new TlsClientConfig(true, null, null, null, null, List.of(), List.of()));
         }
     }
 

@@ -1,0 +1,82 @@
+package io.pharos.remoting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class BackPressureTest {
+    private static final int BODY = 1 << 20;
+    private final ExecutorService senders = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void stopSenders() {
+        senders.shutdownNow();
+    }
+
+    @Test
+    void servesAllSendersWhoseFramesTogetherExceedTheBudget() throws Exception {
+        ManualClock clock = new ManualClock();
+        try (Rig rig = rig(clock, new ManualScheduler(clock))) {
+            CyclicBarrier start = new CyclicBarrier(30);
+            byte[] frame = Raw.withBody(Raw.echo(7), BODY);
+            Callable<Integer> sender = () -> {
+                try (Raw peer = new Raw(rig.server.port())) {
+                    start.await();
+                    peer.send(frame);
+                    peer.send(frame);
+                    return peer.read().code() + peer.read().code();
+                }
+            };
+            for (var code : senders.invokeAll(Collections.nCopies(30, sender))) {
+                assertThat(code.get()).isZero();
+            }
+            assertThat(rig.heard.malformed.get()).isZero();
+        }
+    }
+
+    @Test
+    void closesAStalledSenderThatBlocksOthers() throws Exception {
+        ManualClock clock = new ManualClock();
+        ManualScheduler scheduler = new ManualScheduler(clock);
+        byte[] incomplete = Arrays.copyOf(Raw.withBody(Raw.echo(1), 4 * BODY), 3 * BODY / 2);
+        try (Rig rig = rig(clock, scheduler);
+                Raw first = new Raw(rig.server.port());
+                Raw second = new Raw(rig.server.port());
+                Raw small = new Raw(rig.server.port())) {
+            for (Raw peer : List.of(first, second)) {
+                var unused = senders.submit(() -> {
+                    peer.send(incomplete);
+                    return peer;
+                });
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                scheduler.advance(Duration.ofSeconds(2));
+                small.send(Raw.echo(2));
+                assertThat(small.read().code()).isZero();
+                return !rig.heard.closed.isEmpty();
+            });
+            assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW);
+        }
+    }
+
+    private static Rig rig(ManualClock clock, ManualScheduler scheduler) throws Exception {
+        return new Rig(
+                config -> config.maxPartialBytes(4L * BODY)
+                        .idle(Duration.ofHours(1))
+                        .drainTime(Duration.ZERO),
+                clock,
+                scheduler);
+    }
+}
