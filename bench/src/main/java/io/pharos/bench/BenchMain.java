@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         description = "Measures Pharos and the original in turns on this machine.")
 public final class BenchMain implements Callable<Integer> {
     private static final String NAME_SERVER_WORKS =
-            "route-8x32,route-64x1,poll-8x32,echo-64x1,echo-per-broker,heartbeat,register-same-bytes,"
+            "route-8x32,route-64x1,route-scaling,poll-8x32,echo-64x1,echo-per-broker,heartbeat,register-same-bytes,"
                     + "register-same-topics,register-deflated,register-one-changed,storm,watch,probe,paired,memory,start,idle";
     private static final String BROKER_WORKS =
             "start,idle,send-1x1,send-16x8,batch-16x8,pull-4,deliver-1000,deliver-5000,groups,sync-16x8,crash";
@@ -137,6 +137,7 @@ public final class BenchMain implements Callable<Integer> {
             contest.steady(landscape);
             publish(contest.results());
         }
+        contest.routeScaling();
         Landscape largest = landscapes.get(landscapes.size() - 1);
         contest.storm(largest);
         contest.memory(largest);

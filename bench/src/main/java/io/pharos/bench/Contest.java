@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -112,6 +114,29 @@ final class Contest {
                     (s, time, result) -> s.register(Traffics.Sequence.ONE_CHANGED, time, result));
         } finally {
             closeAll(subjects);
+        }
+    }
+
+    /** Route queries over a number of topics that fits the response cache, and over one that does not. */
+    void routeScaling() throws IOException {
+        if (!options.works().contains("route-scaling")) {
+            return;
+        }
+        for (Landscape landscape : List.of(new Landscape(32, 2_000, 8), new Landscape(32, 40_000, 8))) {
+            List<Subject> subjects = new ArrayList<>();
+            Map<Subject, Traffics.Routes> traffic = new HashMap<>();
+            try {
+                for (Server.Kind kind : options.servers()) {
+                    subjects.add(new Subject(start(kind), landscape));
+                }
+                subjects.forEach(subject -> traffic.put(subject, new Traffics.Routes(landscape, true)));
+                inTurns(
+                        subjects,
+                        "route-scaling",
+                        (s, time, result) -> s.query(8, 32, Objects.requireNonNull(traffic.get(s)), time, result));
+            } finally {
+                closeAll(subjects);
+            }
         }
     }
 

@@ -6,17 +6,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * A cluster of brokers of which each has all topics, and the requests that its brokers and clients send.
+ * A cluster of brokers and their topics, and the requests that its brokers and clients send.
  *
  * @param brokers number of brokers
  * @param topics number of topics
+ * @param brokersPerTopic number of brokers that have each topic
  */
-record Landscape(int brokers, int topics) {
+record Landscape(int brokers, int topics, int brokersPerTopic) {
     private static final String TOPIC_LINE = " 8 8 6 SINGLE_TAG {}";
     private static final String CLUSTER = "prod-cluster";
     private static final List<String> DOMAINS =
@@ -24,15 +26,32 @@ record Landscape(int brokers, int topics) {
     private static final List<String> EVENTS =
             List.of("created", "paid", "cancelled-delay", "refund-requested", "shipped", "status-changed");
 
-    /** Parses {@code 32x10000}. */
+    /** Every broker has all topics. */
+    Landscape(int brokers, int topics) {
+        this(brokers, topics, brokers);
+    }
+
+    /** Parses {@code 32x10000}, or {@code 32x40000x8} for 8 brokers per topic. */
     static Landscape parse(String text) {
-        String[] parts = text.split("x", 2);
-        return new Landscape(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+        String[] parts = text.split("x", 3);
+        int brokers = Integer.parseInt(parts[0]);
+        return new Landscape(
+                brokers, Integer.parseInt(parts[1]), parts.length == 3 ? Integer.parseInt(parts[2]) : brokers);
     }
 
     @Override
     public String toString() {
-        return brokers + "x" + topics;
+        return brokers + "x" + topics + (brokersPerTopic == brokers ? "" : "x" + brokersPerTopic);
+    }
+
+    /** Each topic is on a repeatable random subset of the brokers, so that few topics have the same route. */
+    boolean hasTopic(int broker, int topic) {
+        return brokersPerTopic == brokers
+                || new SplittableRandom(topic)
+                        .ints(0, brokers)
+                        .distinct()
+                        .limit(brokersPerTopic)
+                        .anyMatch(chosen -> chosen == broker);
     }
 
     String broker(int index) {
@@ -117,15 +136,5 @@ record Landscape(int brokers, int topics) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);
         out.write(bytes);
-    }
-
-    /** How many topics queries are spread over: enough to defeat a cache of one, few enough to keep their answers. */
-    int asked() {
-        return Math.min(topics, 1000);
-    }
-
-    /** The topic that query number {@code i} asks for, spread over all. */
-    int askedTopic(int i) {
-        return (int) ((long) (i % asked()) * topics / asked());
     }
 }

@@ -26,17 +26,20 @@ final class PlainBody {
         text.append(mappingTime).append("},\"topicConfigTable\":{");
         queuesAt = new int[landscape.topics()];
         for (int i = 0; i < landscape.topics(); i++) {
-            queuesAt[i] = append(text, i == 0 ? "" : ",", landscape.topic(i));
+            if (landscape.hasTopic(broker, i)) {
+                queuesAt[i] = append(text, landscape.topic(i));
+            }
         }
         for (String topic : landscape.ownTopics(broker)) {
-            int unused = append(text, ",", topic);
+            int unused = append(text, topic);
         }
         text.append("},\"topicQueueMappingDetailMap\":{},\"topicQueueMappingInfoMap\":{}}}");
         bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Appends a topic; returns where the number of its read queues is. */
-    private static int append(StringBuilder text, String separator, String topic) {
+    private static int append(StringBuilder text, String topic) {
+        String separator = text.charAt(text.length() - 1) == '{' ? "" : ",";
         text.append(separator).append('"').append(topic);
         text.append("\":{\"attributes\":{},\"order\":false,\"perm\":6,\"readQueueNums\":");
         int queues = text.length();
@@ -55,7 +58,7 @@ final class PlainBody {
         Frame.putDigits(bytes, mappingTimeAt, 13, mappingTime);
     }
 
-    /** Changes one topic's read queues and the version; returns which topic. */
+    /** Changes one topic's read queues and the version; returns which topic. The broker must have all topics. */
     int change() {
         touch();
         counter++;

@@ -7,6 +7,7 @@ import java.util.OptionalDouble;
 final class Report {
     private static final List<Target> TARGETS = List.of(
             new Target("route-8x32", "", Measured.CPU, 5),
+            new Target("route-scaling", "", Measured.CPU, 5),
             new Target("route-64x1", "", Measured.CPU, 3),
             new Target("register-same-bytes", "10x100", Measured.CPU, 5),
             new Target("register-same-topics", "10x100", Measured.CPU, 5),
@@ -36,6 +37,7 @@ final class Report {
     private static final List<String> WORKS = List.of(
             "route-8x32",
             "route-64x1",
+            "route-scaling",
             "poll-8x32",
             "echo-64x1",
             "register-same-bytes",

@@ -17,7 +17,7 @@ final class Traffics {
         }
     }
 
-    /** Route queries spread over the topics; each answer must name every broker and stay the same, byte for byte. */
+    /** Route queries over all topics; each answer must name the topic's brokers and stay the same, byte for byte. */
     static final class Routes implements Generator.Traffic {
         private final Landscape landscape;
         private final Frame[] queries;
@@ -28,10 +28,10 @@ final class Traffics {
         Routes(Landscape landscape, boolean steady) {
             this.landscape = landscape;
             this.steady = steady;
-            queries = new Frame[landscape.asked()];
+            queries = new Frame[landscape.topics()];
             answers = new byte[queries.length][];
             for (int i = 0; i < queries.length; i++) {
-                queries[i] = landscape.routeQuery(landscape.askedTopic(i));
+                queries[i] = landscape.routeQuery(i);
             }
         }
 
@@ -52,8 +52,8 @@ final class Traffics {
             }
             byte[] answer = Arrays.copyOfRange(bytes, at, at + length);
             int queues = new String(answer, StandardCharsets.UTF_8).split("\"perm\":6", -1).length - 1;
-            if (first != null || queues != landscape.brokers()) {
-                throw new IOException("a route with " + queues + " brokers instead of " + landscape.brokers());
+            if (first != null || queues != landscape.brokersPerTopic()) {
+                throw new IOException("a route with " + queues + " brokers instead of " + landscape.brokersPerTopic());
             }
             answers[opaque % queries.length] = answer;
         }
@@ -71,10 +71,10 @@ final class Traffics {
 
         Polls(Landscape landscape) {
             this.landscape = landscape;
-            polls = new Frame[landscape.asked()];
+            polls = new Frame[landscape.topics()];
             named = new boolean[polls.length];
             for (int i = 0; i < polls.length; i++) {
-                polls[i] = landscape.routeQuery(landscape.askedTopic(i));
+                polls[i] = landscape.routeQuery(i);
             }
         }
 
@@ -93,7 +93,7 @@ final class Traffics {
             String revision = revision(bytes, at);
             if (revision != null) {
                 // The queries that were under way are still answered in full.
-                polls[which] = landscape.poll(landscape.askedTopic(which), revision);
+                polls[which] = landscape.poll(which, revision);
                 named[which] = true;
             }
         }

@@ -22,8 +22,6 @@ import io.pharos.nameserver.route.WarmCopy;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
-import io.pharos.protocol.route.JsonDialect;
-import io.pharos.protocol.route.RouteCodec;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingServer;
@@ -73,6 +71,7 @@ public final class NameServer implements AutoCloseable {
     private final WorkerPool admin;
     private final WorkerPool watching;
     private final KvStore kv;
+    private final OrderTopicFilter orderTopics = new OrderTopicFilter();
     private final Fellows fellows;
     private final Routes routes;
     private final RouteWatch watch;
@@ -290,7 +289,7 @@ public final class NameServer implements AutoCloseable {
                 writer,
                 routeSettings(live),
                 new Effects(),
-                (route, strict) -> RouteCodec.encode(route, strict ? JsonDialect.STANDARD : JsonDialect.UNQUOTED_KEYS),
+                new FragmentRouteEncoder(),
                 RouteMemory.of(Runtime.getRuntime().maxMemory(), config.get(NameServerKeys.ANSWER_CACHE_BYTES)),
                 newRun());
     }
@@ -304,7 +303,9 @@ public final class NameServer implements AutoCloseable {
         return new RouteSettings(
                 live.supportActingMaster(),
                 live.notifyMinBrokerIdChanged(),
-                live.orderMessageEnable() ? kv.namespace(KvStore.ORDER_TOPICS).orElse(Map.of()) : Map.of(),
+                live.orderMessageEnable()
+                        ? orderTopics.valid(kv.namespace(KvStore.ORDER_TOPICS).orElse(Map.of()))
+                        : Map.of(),
                 live.needWaitForService() ? Duration.ofSeconds(live.waitSecondsForService()) : Duration.ZERO,
                 RouteSettings.DEFAULT.defaultTimeout(),
                 ProbeSetup.of(config));

@@ -18,6 +18,7 @@ public final class Group {
     private final List<Member> members;
     private final boolean fenced;
     private final boolean suspect;
+    private final boolean hasFilterServers;
 
     /**
      * Creates a value. Zone and acting master are what the member with the smallest id registered; one without a role
@@ -44,6 +45,8 @@ public final class Group {
                 leading != null && leading.enableActingMaster());
         this.fenced = fenced;
         this.suspect = suspect;
+        this.hasFilterServers =
+                members.stream().anyMatch(member -> !member.filterServers().isEmpty());
     }
 
     /** What its members take of the heap, about, with all that is known about each. */
@@ -133,7 +136,7 @@ public final class Group {
     }
 
     boolean hasFilterServers() {
-        return members.stream().anyMatch(member -> !member.filterServers().isEmpty());
+        return hasFilterServers;
     }
 
     Group withFence(boolean value) {

@@ -1,7 +1,5 @@
 package io.pharos.nameserver.route;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.protocol.extension.ExtensionCodes;
 import io.pharos.protocol.extension.RouteRevision;
 import io.pharos.protocol.frame.Command;
@@ -23,9 +21,9 @@ final class RouteAnswers {
     private final String run;
     private final RouteEncoder encoder;
     private final Absences absences;
-    private final Cache<String, Answer> strict;
-    private final Cache<String, Answer> lenient;
-    private final Cache<ZoneKey, Answer> zoned;
+    private final ResponseCache<String, Answer> strict;
+    private final ResponseCache<String, Answer> lenient;
+    private final ResponseCache<ZoneKey, Answer> zoned;
 
     /**
      * Keeps nothing yet.
@@ -61,7 +59,7 @@ final class RouteAnswers {
 
     /** Bytes of what is kept, its administration included. */
     long keptBytes() {
-        return weight(strict) + weight(lenient) + weight(zoned);
+        return strict.bytes() + lenient.bytes() + zoned.bytes();
     }
 
     /** The original's answer and a sentence on the cause; the name, which can be anything, is shown bounded. */
@@ -80,8 +78,9 @@ final class RouteAnswers {
                         Command.NO_BODY);
     }
 
-    private <K> Reply answer(Cache<K, Answer> cache, K key, RouteQuery query, Topic topic, @Nullable String held) {
-        Answer known = cache.getIfPresent(key);
+    private <K> Reply answer(
+            ResponseCache<K, Answer> cache, K key, RouteQuery query, Topic topic, @Nullable String held) {
+        Answer known = cache.get(key);
         if (known == null || known.topic() != topic) {
             String revision = revision(topic, query);
             ExtFields ext = new GetRouteInfo.Answer(revision).toExt();
@@ -90,7 +89,7 @@ final class RouteAnswers {
             }
             byte[] body = encoder.encode(RouteDecision.of(topic, query.zone()).route(), query.strict());
             known = new Answer(topic, revision, Reply.ok(ext, body), body.length);
-            cache.put(key, known);
+            cache.offer(key, known);
         }
         return known.revision().equals(held) ? unchanged(known.reply().ext()) : known.reply();
     }
@@ -114,19 +113,8 @@ final class RouteAnswers {
                                 query.zone().toLowerCase(Locale.ROOT).hashCode());
     }
 
-    private static long weight(Cache<?, Answer> cache) {
-        return cache.policy()
-                .eviction()
-                .map(bound -> bound.weightedSize().orElse(0))
-                .orElse(0L);
-    }
-
-    private static <K> Cache<K, Answer> cache(long maxBytes) {
-        return Caffeine.newBuilder()
-                .maximumWeight(maxBytes)
-                .weigher((K key, Answer answer) -> answer.bytes() + ENTRY_BYTES)
-                .executor(Runnable::run)
-                .build();
+    private static <K> ResponseCache<K, Answer> cache(long maxBytes) {
+        return new ResponseCache<>(maxBytes, answer -> answer.bytes() + ENTRY_BYTES);
     }
 
     private record ZoneKey(String topic, String zone, boolean strict) {}

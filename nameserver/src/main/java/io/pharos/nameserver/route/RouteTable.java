@@ -72,9 +72,7 @@ final class RouteTable {
     void unregister(List<BrokerIdentity> leavers, long connectionId) {
         for (BrokerIdentity leaver : leavers) {
             LiveBroker broker = state.live().find(leaver.cluster(), leaver.address());
-            if (broker != null
-                    && broker.identity().brokerName().equals(leaver.brokerName())
-                    && broker.accepts(connectionId)) {
+            if (broker != null && broker.identity().equals(leaver) && broker.accepts(connectionId)) {
                 broker.end();
                 state.remove(broker, Leave.UNREGISTERED);
             }

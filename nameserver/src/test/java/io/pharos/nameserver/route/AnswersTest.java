@@ -261,4 +261,15 @@ class AnswersTest {
         Reply reply = server.routes.route(new RouteQuery("orders", true, zone));
         return StandardCharsets.UTF_8.decode(reply.body().duplicate()).toString();
     }
+
+    @Test
+    void ignoresAnUnregistrationThatNamesAnotherBrokerId() {
+        server.register(broker("c1", "b", 1, "b:1", true), topics(1, "orders"), 1);
+
+        server.unregister(broker("c1", "b", 0, "b:1", true), 1);
+        assertThat(server.routes.brokerCount()).isEqualTo(1);
+
+        server.unregister(broker("c1", "b", 1, "b:1", true), 1);
+        assertThat(server.routes.brokerCount()).isZero();
+    }
 }

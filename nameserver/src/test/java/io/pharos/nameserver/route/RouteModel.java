@@ -328,7 +328,7 @@ final class RouteModel {
 
     void unregister(BrokerIdentity who, long connection) {
         Broker broker = find(who.cluster(), who.address());
-        if (broker != null && broker.who().brokerName().equals(who.brokerName()) && connection >= broker.connection) {
+        if (broker != null && broker.who().equals(who) && connection >= broker.connection) {
             drop(List.of(broker));
         }
     }
