@@ -9,6 +9,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script that starts everything. */
 class LauncherTest {
@@ -36,12 +39,35 @@ class LauncherTest {
         assertThat(process.waitFor()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_OPT", "JAVA_OPT_EXT", "PHAROS_JAVA_OPTS", "JAVA_TOOL_OPTIONS"})
+    void theUsersCollectorAndHeapReplaceTheDefaults(String variable) throws Exception {
+        Process process = run(Map.of("SHOW_OPTIONS", "1", variable, "-XX:+UseG1GC -Xmx128m"));
+
+        assertThat(process.inputReader().readLine())
+                .contains("io.pharos.app.Main")
+                .doesNotContain("SerialGC", "NewRatio", "256m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17.0.9, false", "25, true"})
+    void passesOnlyOptionsThatTheJdkKnows(String version, boolean knowsUnsafeOption) throws Exception {
+        Files.writeString(
+                Files.createDirectories(folder.resolve("jdk")).resolve("release"),
+                "JAVA_VERSION=\"" + version + "\"\n");
+
+        String options = run(Map.of("SHOW_OPTIONS", "1")).inputReader().readLine();
+
+        assertThat(options).contains("--enable-native-access", "-XX:+UseSerialGC");
+        assertThat(options.contains("--sun-misc-unsafe-memory-access")).isEqualTo(knowsUnsafeOption);
+    }
+
     private Process run(Map<String, String> environment) throws IOException {
         Path script = Files.copy(Path.of("..", "pharos"), folder.resolve("pharos"));
         Files.createFile(
                 Files.createDirectories(folder.resolve("app/target/pharos")).resolve("built"));
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho started\n");
+        Files.writeString(java, "#!/bin/sh\necho started ${SHOW_OPTIONS:+\"$@\"}\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         ProcessBuilder start = new ProcessBuilder("bash", script.toString(), "broker").redirectErrorStream(true);
