@@ -44,7 +44,8 @@ record ClientSetup(Clients clients, QueueLocks locks, ClientCalls calls, StuckQu
             Scheduler timer,
             Scheduler keeping,
             Executor caughtUp) {
-        QueueLocks locks = new QueueLocks(clock, files.topics()::find);
+        QueueLocks locks =
+                new QueueLocks(clock, files.topics()::find, config.get(BrokerKeys.RELEASE_LOCKS_ON_DISCONNECT));
         ClientCalls calls = new ClientCalls(clock);
         Groups groups = files.groups();
         Clients clients = new Clients(settings(config), clock, timer, caughtUp, calls, locks, groups::isNotified);

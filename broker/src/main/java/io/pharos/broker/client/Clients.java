@@ -56,7 +56,7 @@ public final class Clients {
      * Knows nobody yet.
      *
      * @param caughtUp runs a task once all that had arrived was handled
-     * @param locks are freed when their holder leaves
+     * @param locks are released or orphaned when their holder leaves
      * @param notified whether members of a group are told of each other
      */
     public Clients(
@@ -259,6 +259,9 @@ public final class Clients {
     /** A client leaves groups; what it is not in is nothing to it. */
     public void unregister(
             String clientId, @Nullable String producer, @Nullable String consumer, Connection connection) {
+        if (consumer != null) {
+            locks.release(consumer, clientId, connection.id());
+        }
         if (consumer != null && returning.settle(consumer, clientId)) {
             notices.changed(consumer, true);
         }
@@ -283,7 +286,7 @@ public final class Clients {
     private void renounce(Session session, String group) {
         if (session.lost.remove(group) != null) {
             positions.forget(group, session.connection.id());
-            locks.release(group, session.clientId, session.connection.id());
+            locks.orphan(group, session.clientId, session.connection.id());
         }
     }
 
@@ -295,7 +298,7 @@ public final class Clients {
             sessions.removeAll(connection.id()).forEach(session -> end(session, Leaving.DISCONNECTED, effects));
         }
         returning.closed(connection.id());
-        locks.releaseAll(connection.id());
+        locks.orphanAll(connection.id());
         effects.forEach(Runnable::run);
     }
 
@@ -327,7 +330,7 @@ public final class Clients {
         }
         Member elsewhere = rest.named(session.clientId);
         if (elsewhere == null || why == Leaving.UNREGISTERED || why == Leaving.DROPPED) {
-            locks.release(name, session.clientId, session.connection.id());
+            locks.orphan(name, session.clientId, session.connection.id());
         } else {
             locks.move(name, session.clientId, session.connection.id(), elsewhere.connection());
         }
@@ -337,7 +340,7 @@ public final class Clients {
         }
     }
 
-    /** It is back: it gets its memberships again, and no lock. */
+    /** It is back: it gets its memberships again. */
     private void restore(Session session, List<Runnable> effects) {
         session.lost.forEach((name, member) -> {
             ConsumerGroup group = groups.getOrDefault(name, new ConsumerGroup(name));
@@ -401,6 +404,7 @@ public final class Clients {
         returning
                 .giveUp((group, connectionId) -> member(group, connectionId) != null)
                 .forEach(group -> notices.changed(group, true));
+        locks.expireOrphans().forEach(group -> notices.changed(group, true));
         notices.forgetOld();
         locks.forgetOld();
     }

@@ -10,7 +10,10 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.store.QueueName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -20,12 +23,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member has a queue for itself, for consumption in order. A lock belongs to a client on a connection and ends with
- * its membership, with the connection, or when it was not renewed for 60 s. At most 250,000 are given, half of them to one
- * host. Thread-safe. Source: the original's {@code RebalanceLockManager}, whose locks outlive their owners.
+ * Exclusive queue locks for orderly consumers. A lock ends on unlock or unregister, or 60 s after its last renewal. The
+ * lock of a consumer that was lost ends sooner, but not while the client still trusts it. At most 250,000 are granted, half
+ * of them to one host. Thread-safe. Source: Apache RocketMQ's {@code RebalanceLockManager}.
  */
 public final class QueueLocks {
     private static final Duration LIFE = Duration.ofSeconds(60);
+
+    /** Clients trust a lock for 30 s after its renewal; the rest covers the response and the message being consumed. */
+    private static final Duration ORPHAN_LIFE = Duration.ofSeconds(35);
+
     private static final int MOST = 250_000;
     private static final int MOST_OF_A_HOST = MOST / 2;
 
@@ -37,6 +44,11 @@ public final class QueueLocks {
     private final Map<Long, Map<String, Integer>> byConnection = new HashMap<>();
 
     private final HostTotals hosts = new HostTotals(MOST_OF_A_HOST, MOST);
+
+    /** Groups that may have orphaned locks. */
+    private final Set<String> orphanGroups = new HashSet<>();
+
+    private final boolean releaseOnDisconnect;
     private long forgottenNanos;
 
     /**
@@ -45,12 +57,22 @@ public final class QueueLocks {
      * @param topics gives a topic, null when there is none: only queues that are here can be locked
      */
     public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics) {
+        this(clock, topics, false);
+    }
+
+    /**
+     * The same with a choice about lost consumers.
+     *
+     * @param releaseOnDisconnect whether their locks end at once, at the risk of two consumers on one queue
+     */
+    public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics, boolean releaseOnDisconnect) {
+        this.releaseOnDisconnect = releaseOnDisconnect;
         this.clock = clock;
         this.topics = topics;
         forgottenNanos = clock.monotonicNanos();
     }
 
-    private record Holder(String clientId, long connectionId, String host, long nanos) {}
+    private record Holder(String clientId, long connectionId, String host, long nanos, boolean orphaned) {}
 
     /**
      * Locks what is free, and renews what the client has already; gives the queues that are its own now.
@@ -60,7 +82,7 @@ public final class QueueLocks {
     public synchronized SortedSet<MessageQueue> lock(LockQueues wish, Connection connection) {
         Map<QueueName, Holder> locks = groups.computeIfAbsent(wish.group(), group -> new HashMap<>());
         long now = clock.monotonicNanos();
-        Holder next = new Holder(wish.clientId(), connection.id(), connection.host(), now);
+        Holder next = new Holder(wish.clientId(), connection.id(), connection.host(), now, false);
         SortedSet<MessageQueue> granted = new TreeSet<>();
         boolean isFull = false;
         for (MessageQueue queue : wish.queues()) {
@@ -124,9 +146,44 @@ public final class QueueLocks {
         }
     }
 
-    /** Frees what a member has that left; what the client has taken again over another connection stays. */
+    /** Releases the locks of a client that unregistered, except those it holds over another live connection. */
     synchronized void release(String group, String clientId, long connectionId) {
-        remove(group, holder -> holder.connectionId == connectionId && holder.clientId.equals(clientId));
+        remove(
+                group,
+                holder -> (holder.orphaned || holder.connectionId == connectionId) && holder.clientId.equals(clientId));
+    }
+
+    /** A member left without unregistering, and may still be consuming. */
+    synchronized void orphan(String group, String clientId, long connectionId) {
+        orphan(group, holder -> holder.connectionId == connectionId && holder.clientId.equals(clientId));
+    }
+
+    private void orphan(String group, Predicate<Holder> condition) {
+        Map<QueueName, Holder> locks = groups.get(group);
+        if (releaseOnDisconnect) {
+            remove(group, condition);
+        } else if (locks != null) {
+            locks.replaceAll((queue, holder) -> condition.test(holder)
+                    ? new Holder(holder.clientId, holder.connectionId, holder.host, holder.nanos, true)
+                    : holder);
+            orphanGroups.add(group);
+        }
+    }
+
+    /** Releases orphaned locks that have expired; returns their groups, which should rebalance. */
+    synchronized List<String> expireOrphans() {
+        long now = clock.monotonicNanos();
+        List<String> released = new ArrayList<>();
+        for (String group : orphanGroups) {
+            long before = size();
+            remove(group, holder -> holder.orphaned && isOver(holder, now));
+            if (size() < before) {
+                released.add(group);
+            }
+        }
+        orphanGroups.removeIf(
+                group -> groups.getOrDefault(group, Map.of()).values().stream().noneMatch(Holder::orphaned));
+        return released;
     }
 
     /** A member has lost the connection that it locked queues over and is there over another one: they stay its own. */
@@ -138,7 +195,7 @@ public final class QueueLocks {
                 if (holder.connectionId != connectionId || !holder.clientId.equals(clientId)) {
                     return holder;
                 }
-                Holder moved = new Holder(clientId, to.id(), host, holder.nanos);
+                Holder moved = new Holder(clientId, to.id(), host, holder.nanos, false);
                 count(group, holder, -1);
                 count(group, moved, 1);
                 return moved;
@@ -146,10 +203,10 @@ public final class QueueLocks {
         }
     }
 
-    /** Frees what was locked over a connection that has ended, also by a client that never said who it is. */
-    synchronized void releaseAll(long connectionId) {
+    /** Orphans the locks of a closed connection, including those of a client that sent no heartbeat. */
+    synchronized void orphanAll(long connectionId) {
         Set.copyOf(byConnection.getOrDefault(connectionId, Map.of()).keySet())
-                .forEach(group -> remove(group, holder -> holder.connectionId == connectionId));
+                .forEach(group -> orphan(group, holder -> holder.connectionId == connectionId));
     }
 
     /** Forgets what was not renewed, now and then. */
@@ -187,7 +244,7 @@ public final class QueueLocks {
     }
 
     private static boolean isOver(Holder holder, long now) {
-        return now - holder.nanos >= LIFE.toNanos();
+        return now - holder.nanos >= (holder.orphaned ? ORPHAN_LIFE : LIFE).toNanos();
     }
 
     private void dropIfEmpty(String group, Map<QueueName, Holder> locks) {

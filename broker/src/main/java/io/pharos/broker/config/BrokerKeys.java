@@ -331,6 +331,16 @@ public final class BrokerKeys {
             Use.START,
             "A consumer that subscribes otherwise than the members of its group that are there is refused; otherwise it is"
                     + " reported only.");
+    public static final ConfigKey<Boolean> RELEASE_LOCKS_ON_DISCONNECT = flag(
+            "releaseLocksOnDisconnect",
+            false,
+            Use.START,
+            "Releases the queue locks of a disconnected or unresponsive consumer at once; it may then consume beside its successor, out of order.");
+    public static final ConfigKey<Boolean> FORCE_STORE_TAKEOVER = flag(
+            "forceStoreTakeover",
+            false,
+            Use.START,
+            "Opens an Apache RocketMQ store although it holds topics or pending messages that Pharos cannot deliver.");
     public static final ConfigKey<Long> STUCK_QUEUE_SECONDS = number(
             "stuckQueueSeconds",
             60,

@@ -30,7 +30,7 @@ final class ClientWorld implements ClientEvents {
 
     final ManualClock clock = new ManualClock();
     final ManualScheduler scheduler = new ManualScheduler(clock);
-    final QueueLocks locks = new QueueLocks(clock, ClientWorld::topic);
+    final QueueLocks locks;
     final Clients clients;
 
     /** What happened to members, one line each. */
@@ -49,6 +49,11 @@ final class ClientWorld implements ClientEvents {
     }
 
     ClientWorld(ClientSettings settings) {
+        this(settings, false);
+    }
+
+    ClientWorld(ClientSettings settings, boolean releaseLocksOnDisconnect) {
+        locks = new QueueLocks(clock, ClientWorld::topic, releaseLocksOnDisconnect);
         clients = new Clients(
                 settings, clock, scheduler, Runnable::run, this, locks, group -> !group.startsWith("quiet"));
     }

@@ -366,7 +366,8 @@ class ClientsTest {
     }
 
     @Test
-    void locksAreFreeAtOnceWhenTheirHolderLeftAndNobodysBefore() {
+    void locksAreReleasedOnDisconnectWhereThatIsConfigured() {
+        ClientWorld world = new ClientWorld(ClientSettings.DEFAULT, true);
         FakeConnection first = world.connect();
         FakeConnection second = world.connect();
         world.beat(first, "a", "g");
@@ -395,6 +396,7 @@ class ClientsTest {
         assertThat(world.lock(other, "b", "g", 0, 1)).isZero();
 
         world.close(young);
+        world.pass(Duration.ofSeconds(35));
         assertThat(world.lock(other, "b", "g", 0, 1)).isEqualTo(2);
         assertThat(world.locks.size()).isEqualTo(2);
     }

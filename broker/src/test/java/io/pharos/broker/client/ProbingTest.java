@@ -48,7 +48,9 @@ class ProbingTest {
         assertThat(world.ids("g")).containsExactly("b");
         assertThat(world.happened).endsWith("left g a SILENT");
         assertThat(world.timesTold(witness)).isEqualTo(before + 1);
-        assertThat(world.lock(witness, "b", "g", 1)).isOne();
+        assertThat(world.lock(witness, "b", "g", 1))
+                .as("the silent member still trusts its lock")
+                .isZero();
     }
 
     @Test
@@ -79,12 +81,13 @@ class ProbingTest {
             assertThat(world.ids("g")).isEmpty();
             assertThat(world.lock(connection, "a", "g", 1)).isOne();
             wayOut.run();
+            world.pass(seconds(36));
             assertThat(world.locks.size()).isZero();
         }
     }
 
     @Test
-    void itIsBackWithItsFirstSignOfLifeWithoutItsLocks() {
+    void itIsBackWithItsFirstSignOfLifeAndStillHasItsLocks() {
         FakeConnection connection = join("a", "g");
         world.lock(connection, "a", "g", 1);
         world.pass(seconds(11));
@@ -95,7 +98,7 @@ class ProbingTest {
 
         assertThat(world.ids("g")).containsExactly("a");
         assertThat(world.memberOn(connection, "g").subscribed("t").known()).isTrue();
-        assertThat(world.locks.size()).isZero();
+        assertThat(world.locks.size()).isOne();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.ManualClock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -58,10 +59,13 @@ class QueueLocksTest {
         assertThat(locks.lock(wish("h", "t", 0, QUEUES), first))
                 .as("renewed, over another connection")
                 .hasSize(QUEUES);
-        locks.releaseAll(second.id());
+        clock.advance(Duration.ofSeconds(35));
+        locks.orphanAll(second.id());
+        assertThat(locks.expireOrphans()).isEmpty();
         assertThat(locks.size()).isEqualTo(2 * QUEUES);
 
-        locks.releaseAll(first.id());
+        locks.orphanAll(first.id());
+        assertThat(locks.expireOrphans()).containsExactlyInAnyOrder("g", "h");
         assertThat(locks.size()).isZero();
         assertThat(locks.lock(wish("i", "t", 0, 1), second)).hasSize(1);
     }

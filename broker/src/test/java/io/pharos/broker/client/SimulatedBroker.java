@@ -29,7 +29,7 @@ final class SimulatedBroker {
 
     private static final int QUEUES = 3;
 
-    private final ClientWorld world = new ClientWorld();
+    private final ClientWorld world = new ClientWorld(ClientSettings.DEFAULT, true);
     private final Random random;
     private final boolean troubles;
     private final List<SimulatedClient> clients = new ArrayList<>();

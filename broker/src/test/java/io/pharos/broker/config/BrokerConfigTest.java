@@ -78,6 +78,7 @@ class BrokerConfigTest {
                         flushConsumerOffsetInterval=5000
                         flushDiskType=ASYNC_FLUSH
                         flushIntervalCommitLog=500
+                        forceStoreTakeover=false
                         frameMaxLength=16777216
                         inSyncReplicas=1
                         listenPort=10911
@@ -115,6 +116,7 @@ class BrokerConfigTest {
                         regionId=DefaultRegion
                         registerBrokerTimeoutMills=24000
                         registerNameServerPeriod=30000
+                        releaseLocksOnDisconnect=false
                         serverChannelMaxIdleTimeSeconds=120
                         serverSocketBacklog=32768
                         serverSocketRcvBufSize=0

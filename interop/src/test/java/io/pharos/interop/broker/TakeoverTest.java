@@ -37,6 +37,10 @@ class TakeoverTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final boolean LONG = Boolean.getBoolean("long.runs");
+
+    /** The lock of a lost consumer ends 35 s after its last renewal; then the survivor rebalances. */
+    private static final int LOCK_EXPIRY_MILLIS = 37_000;
+
     private static final int QUEUES = 8;
     private static final int PER_SECOND = 100;
 
@@ -100,8 +104,8 @@ class TakeoverTest {
         "KILLED_WHILE_THE_BROKER_RESTARTS, V5_5_0, concurrently, false",
         "FROZEN, V5_5_0, concurrently, false",
         "FROZEN, V4_9_7, orderly, true",
-        "CUT_OFF, V5_5_0, concurrently, true",
-        "CUT_OFF, V4_9_7, orderly, false"
+        "CUT_OFF, V5_5_0, concurrently, false",
+        "CUT_OFF, V4_9_7, orderly, true"
     })
     void theSurvivorSoonConsumesAllQueuesAndNothingIsLost(Loss loss, Release release, String way, boolean rare) {
         boolean ours = Broker.Kind.subject() == Broker.Kind.PHAROS;
@@ -157,7 +161,8 @@ class TakeoverTest {
         }
         assertThat(duplicates).isLessThanOrEqualTo(loss.mostDuplicates);
         if (ours) {
-            assertThat(took).isLessThanOrEqualTo(loss.millis + (LONG ? 0 : 1_000));
+            int limit = way.equals("orderly") && loss != Loss.STOPPED ? LOCK_EXPIRY_MILLIS : loss.millis;
+            assertThat(took).isLessThanOrEqualTo(limit + (LONG ? 0 : 1_000));
         }
         victim.close();
         survivor.close();

@@ -50,6 +50,10 @@ public final class AccessRules {
             certificates = Set.copyOf(certificates);
         }
 
+        boolean isCertified(Connection connection) {
+            return certificates.isEmpty() || !Collections.disjoint(certificates, connection.certificateNames());
+        }
+
         boolean asksForNothing() {
             return allowed == null && !signed && certificates.isEmpty();
         }
@@ -96,8 +100,7 @@ public final class AccessRules {
             if (allowed != null && !connection.comesFrom(allowed)) {
                 throw refused(request, connection, notListed(rule, allowed, connection));
             }
-            if (!rule.certificates().isEmpty()
-                    && Collections.disjoint(rule.certificates(), connection.certificateNames())) {
+            if (!rule.isCertified(connection)) {
                 throw refused(request, connection, notCertified(rule, connection));
             }
             if (!rule.signed() && !identifies) {
@@ -113,6 +116,18 @@ public final class AccessRules {
             // As in the original, which ignores signatures: one that is wrong, or not for this plane, is none.
             return null;
         };
+    }
+
+    /** Whether a request would pass its {@link #gate}; logs and counts nothing. */
+    public boolean admits(RequestSpec<?> request, Connection connection, Command command) {
+        Plane plane = planes.of(request);
+        Rule rule = rule(plane);
+        AddressList allowed = rule.allowed();
+        if ((allowed != null && !connection.comesFrom(allowed)) || !rule.isCertified(connection)) {
+            return false;
+        }
+        Credentials.Entry signer = rule.signed() ? signer(command) : null;
+        return !rule.signed() || (signer != null && signer.planes().contains(plane));
     }
 
     private Credentials.@Nullable Entry signer(Command command) {
