@@ -21,6 +21,7 @@
     <module>nameserver</module>
     <module>broker</module>
     <module>client</module>
+    <module>admin</module>
     <module>app</module>
     <module>interop/peers/rocketmq-4.9.7</module>
     <module>interop/peers/rocketmq-5.5.0</module>
@@ -128,6 +129,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -32,6 +32,15 @@
       <artifactId>pharos-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>

@@ -1,11 +1,16 @@
 package io.pharos.app;
 
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.extension.ExplainRoute;
 import io.pharos.protocol.extension.RouteExplanation;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -13,12 +18,11 @@ import picocli.CommandLine.Parameters;
 
 /** Says why a name server answers a route query as it does. */
 @CommandLine.Command(
-        mixinStandardHelpOptions = true,
         name = "explain",
         description = "Says why a topic has the route that it has, or none.",
         footer = "Exit code: 0 clients get a route, 1 they do not, 2 no answer or a bad option.",
         sortOptions = false,
-        exitCodeOnInvalidInput = ClientCommand.NO_ANSWER)
+        exitCodeOnExecutionException = ClientCommand.USAGE)
 final class ExplainCommand extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -35,20 +39,43 @@ final class ExplainCommand extends ClientCommand {
     @Option(names = "--json", description = "Prints the answer as it is (docs/protocol-extensions.md).")
     private boolean json;
 
-    @Override
-    Request request() {
-        return new ExplainRoute(topic, client, zone);
-    }
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            hidden = true)
+    boolean version;
 
     @Override
-    int show(Command answer, CommandLine line) {
-        RouteExplanation explanation = RouteExplanation.decode(answer.body());
-        if (json) {
-            line.getOut().println(StandardCharsets.UTF_8.decode(answer.body().duplicate()));
+    protected int run() {
+        ByteBuffer body = query();
+        RouteExplanation explanation =
+                AdminClient.decode("the name server", body.duplicate(), RouteExplanation::decode);
+        if (json || output().isJson()) {
+            commandLine()
+                    .getOut()
+                    .println(Terminal.safeJson(
+                            StandardCharsets.UTF_8.decode(body).toString()));
         } else {
-            ExplanationText.lines(explanation).forEach(text -> line.getOut().println(Terminal.safe(text)));
+            ExplanationText.lines(explanation).forEach(output()::line);
         }
-        line.getOut().flush();
-        return explanation.outcome().code() == ResponseCode.SUCCESS ? YES : NO;
+        return explanation.outcome().code() == ResponseCode.SUCCESS ? DONE : FAILED;
+    }
+
+    /** The response of the first name server that can explain routes. */
+    private ByteBuffer query() {
+        List<String> failures = new ArrayList<>();
+        for (String address : admin().nameServers()) {
+            try {
+                return admin().call(address, new ExplainRoute(topic, client, zone))
+                        .body();
+            } catch (AdminException failure) {
+                failures.add(
+                        failure.hasCode(ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                                ? "the name server at " + address
+                                        + " does not know EXPLAIN_ROUTE; it is not a name server of Pharos, or an older one"
+                                : failure.getMessage());
+            }
+        }
+        throw AdminException.rejected(String.join("; ", failures));
     }
 }

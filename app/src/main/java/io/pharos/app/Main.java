@@ -1,42 +1,89 @@
 package io.pharos.app;
 
+import io.pharos.app.internal.cli.Environment;
+import io.pharos.app.internal.cli.Terminal;
+import io.pharos.app.internal.cli.Times;
+import io.pharos.base.Clock;
+import io.pharos.base.internal.NearestName;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of the {@code pharos} command; the only place that ends the process. */
 public final class Main {
+    private static final Set<String> SERVERS = Set.of("standalone", "nameserver", "broker");
+
     private Main() {}
 
     /** Runs a command line and exits with its code. */
     public static void main(String[] args) {
+        if (!mayStartServer(args) && System.getenv("PHAROS_LOG_LEVEL") == null) {
+            // Log lines would mix with a client command's output.
+            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            System.setProperty("slf4j.internal.verbosity", "WARN");
+        }
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        System.exit(run(out, err, args));
+        System.exit(run(Environment.system(), out, err, args));
+    }
+
+    static int run(PrintWriter out, PrintWriter err, String... args) {
+        return run(Environment.empty(), out, err, args);
     }
 
     /**
      * Runs a command line.
      *
-     * @param out for what was asked for
-     * @param err for one line that says why it failed
-     * @return the exit code: 0, or what the command says; each says its own for a bad option
+     * @param out for results
+     * @param err for errors and warnings
+     * @return the exit code
      */
-    static int run(PrintWriter out, PrintWriter err, String... args) {
-        // Within the end of the process exit() would wait for itself.
-        IntConsumer end = Runtime.getRuntime()::halt;
-        CommandLine line = new CommandLine(new PharosCommand())
-                .addSubcommand(new NameServerCommand(end))
-                .addSubcommand(new BrokerCommand(end))
-                .addSubcommand(new StandaloneCommand(end))
-                .addSubcommand(new ExplainCommand())
-                .addSubcommand(new VersionCommand())
-                .setOut(out)
-                .setErr(err);
-        line.setParameterExceptionHandler((failure, arguments) -> badOption(failure, err));
+    static int run(Environment environment, PrintWriter out, PrintWriter err, String... args) {
+        CommandLine line = new CommandLine(new PharosCommand(environment));
+        Map<String, Supplier<Object>> commands = commands();
+        if (args.length > 0 && commands.containsKey(args[0]) && !args[0].equals("completion")) {
+            // Building the model of every command would slow down each start.
+            commands.keySet().retainAll(Set.of(args[0]));
+        }
+        commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
+        line.setOut(out)
+                .setErr(err)
+                .setExpandAtFiles(mayStartServer(args) || (args.length > 0 && args[0].equals("explain")))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .registerConverter(Duration.class, Times::duration)
+                .registerConverter(Instant.class, text -> Times.instant(text, Clock.system()))
+                .setParameterExceptionHandler((failure, arguments) -> badOption(failure, err));
         return execute(line, err, args);
+    }
+
+    /** All commands, in the order of the help text. */
+    private static Map<String, Supplier<Object>> commands() {
+        // During shutdown, exit() would wait for itself.
+        IntConsumer end = Runtime.getRuntime()::halt;
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("standalone", () -> new StandaloneCommand(end));
+        commands.put("nameserver", () -> new NameServerCommand(end));
+        commands.put("broker", () -> new BrokerCommand(end));
+        commands.put("explain", ExplainCommand::new);
+        commands.put("completion", CompletionCommand::new);
+        commands.put("version", VersionCommand::new);
+        return commands;
+    }
+
+    private static boolean mayStartServer(String[] args) {
+        return args.length > 0
+                && (SERVERS.contains(args[0]) || args[0].startsWith("@"))
+                && !(args.length > 1 && args[1].equals("copy-metadata"));
     }
 
     static int execute(CommandLine line, PrintWriter err, String... args) {
@@ -57,8 +104,18 @@ public final class Main {
 
     private static int badOption(ParameterException failure, PrintWriter err) {
         String reason = String.valueOf(failure.getMessage()).replace('\n', ' ');
-        String command = failure.getCommandLine().getCommandSpec().qualifiedName();
-        err.println(command + ": " + reason + "; see '" + command + " --help'");
-        return failure.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
+        CommandSpec spec = failure.getCommandLine().getCommandSpec();
+        if (failure instanceof UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            Set<String> known = unmatched.isUnknownOption()
+                    ? spec.optionsMap().keySet()
+                    : spec.subcommands().keySet();
+            reason += NearestName.of(unmatched.getUnmatched().get(0), known)
+                    .map(nearest -> " (did you mean '" + nearest + "'?)")
+                    .orElse("");
+        }
+        String command = spec.qualifiedName();
+        err.println(command + ": " + Terminal.safe(reason) + "; see '" + command + " --help'");
+        return spec.exitCodeOnInvalidInput();
     }
 }

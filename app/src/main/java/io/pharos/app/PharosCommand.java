@@ -1,5 +1,6 @@
 package io.pharos.app;
 
+import io.pharos.app.internal.cli.Environment;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -14,9 +15,20 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionCommand.class,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
-final class PharosCommand implements Callable<Integer> {
+final class PharosCommand implements Callable<Integer>, Environment.Provider {
+    private final Environment environment;
+
     @Spec
     private @Nullable CommandSpec spec;
+
+    PharosCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Environment environment() {
+        return environment;
+    }
 
     @Override
     public Integer call() {

@@ -28,8 +28,8 @@ class ArchitectureTest {
 
     @Test
     void everyModuleIsLookedAt() {
-        for (String module :
-                List.of("base", "protocol", "remoting", "store", "server", "nameserver", "broker", "client", "app")) {
+        for (String module : List.of(
+                "base", "protocol", "remoting", "store", "server", "nameserver", "broker", "client", "admin", "app")) {
             assertThat(CLASSES)
                     .as(module)
                     .anyMatch(type -> type.getPackageName().startsWith("io.pharos." + module)
@@ -57,6 +57,8 @@ class ArchitectureTest {
                 .definedBy("io.pharos.broker..")
                 .layer("client")
                 .definedBy("io.pharos.client..")
+                .layer("admin")
+                .definedBy("io.pharos.admin..")
                 .layer("app")
                 .definedBy("io.pharos.app..")
                 .whereLayer("base")
@@ -75,6 +77,8 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "server", "store")
                 .whereLayer("client")
                 .mayOnlyAccessLayers("base", "protocol", "remoting")
+                .whereLayer("admin")
+                .mayOnlyAccessLayers("base", "protocol", "remoting", "client")
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .check(CLASSES);

@@ -202,7 +202,7 @@ class ExplainCommandTest {
         "explain orders bills, bills",
         "explain orders --zoned x, --zoned",
         "explain orders -n nowhere, [nowhere] must be HOST:PORT of one name server",
-        "explain orders -n a:1;b:2, [a:1;b:2] must be HOST:PORT of one name server",
+        "explain orders -n a:1;b, [a:1;b] must be HOST:PORT of one name server",
     })
     void aBadOptionIsNoAnswer(String arguments, String named) {
         Outcome outcome = run(arguments.split(" ", -1));

@@ -1,5 +1,6 @@
 package io.pharos.server.config;
 
+import io.pharos.base.internal.NearestName;
 import io.pharos.protocol.frame.Quoted;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,4 +1,4 @@
-package io.pharos.server.config;
+package io.pharos.base.internal;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the name that was probably meant. */
-final class NearestName {
+public final class NearestName {
     private static final int MAX_CHARS = 64;
 
     private NearestName() {}
 
     /** The known name with the fewest edits, if they are at most a third of its letters. Case does not count. */
-    static Optional<String> of(String unknown, Collection<String> known) {
+    public static Optional<String> of(String unknown, Collection<String> known) {
         if (unknown.length() > MAX_CHARS) {
             return Optional.empty();
         }

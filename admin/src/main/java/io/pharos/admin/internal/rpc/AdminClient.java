@@ -1,0 +1,199 @@
+package io.pharos.admin.internal.rpc;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Sends blocking requests, singly or in parallel. Thread-safe. Failures are {@link AdminException}s. */
+public final class AdminClient implements AutoCloseable {
+    private static final int PARALLELISM = 16;
+
+    /** A broker returns its whole topic, group or offset table in one frame. */
+    private static final int MAX_FRAME_BYTES = 128 << 20;
+
+    private final AdminConfig config;
+    private final Clock clock;
+    private final EventLoop timer = new EventLoop("admin-timer");
+    private final ExecutorService workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
+    private final RemotingClient client;
+
+    public AdminClient(AdminConfig config, Clock clock) {
+        this.config = config;
+        this.clock = clock;
+        RemotingClientConfig defaults = RemotingClientConfig.DEFAULT;
+        RemotingClientConfig remoting = new RemotingClientConfig(
+                config.timeout(),
+                1,
+                MAX_FRAME_BYTES,
+                defaults.maxOutstandingCalls(),
+                defaults.maxQueuedBytes(),
+                defaults.serializeType(),
+                config.tls());
+        try {
+            client = new RemotingClient("admin", remoting, clock, timer);
+        } catch (IOException unusable) {
+            timer.close();
+            throw AdminException.invalid("cannot set up TLS: " + unusable.getMessage());
+        }
+    }
+
+    public List<String> nameServers() {
+        return config.nameServers();
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Returns the response if its code is SUCCESS or one of {@code acceptedCodes}. */
+    public Command call(String address, Request request, int... acceptedCodes) {
+        Command response = exchange(address, request);
+        int code = response.code();
+        if (code != ResponseCode.SUCCESS && IntStream.of(acceptedCodes).noneMatch(accepted -> accepted == code)) {
+            throw new AdminException(
+                    AdminException.Kind.REJECTED,
+                    code,
+                    address + " refused " + request.spec().name() + " with code " + code + ": " + response.remark());
+        }
+        return response;
+    }
+
+    /** Returns the decoded body of a successful response. */
+    public <T> T read(String address, Request request, Function<ByteBuffer, T> decoder) {
+        return decode(address, call(address, request).body(), decoder);
+    }
+
+    /** Like {@link #read}, but empty if the server responds with {@code absentCode}. */
+    public <T> Optional<T> find(String address, Request request, int absentCode, Function<ByteBuffer, T> decoder) {
+        Command response = call(address, request, absentCode);
+        return response.code() == absentCode
+                ? Optional.empty()
+                : Optional.of(decode(address, response.body(), decoder));
+    }
+
+    /** Decodes part of a response, and names the server if it is malformed. */
+    public static <S, T> T decode(String address, S encoded, Function<S, T> decoder) {
+        try {
+            return decoder.apply(encoded);
+        } catch (RequestFailed | IllegalArgumentException malformed) {
+            throw AdminException.rejected("malformed response from " + address + ": " + malformed.getMessage());
+        }
+    }
+
+    /** Applies a function to all items in parallel and keeps their order. Stops at the first failure. */
+    public <K, T> Map<K, T> map(Collection<K> items, Function<K, T> function) {
+        List<K> keys = List.copyOf(items);
+        Map<K, T> values = new ConcurrentHashMap<>();
+        AtomicInteger next = new AtomicInteger();
+        Callable<Boolean> worker = () -> {
+            try {
+                for (int i = next.getAndIncrement(); i < keys.size(); i = next.getAndIncrement()) {
+                    values.put(keys.get(i), function.apply(keys.get(i)));
+                }
+                return true;
+            } finally {
+                next.set(keys.size());
+            }
+        };
+        try {
+            for (Future<Boolean> done :
+                    workers.invokeAll(Collections.nCopies(Math.min(PARALLELISM, keys.size()), worker))) {
+                done.get();
+            }
+        } catch (InterruptedException interrupted) {
+            throw AdminException.interrupted();
+        } catch (ExecutionException failure) {
+            throw failure.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failure);
+        }
+        Map<K, T> ordered = new LinkedHashMap<>();
+        keys.forEach(key -> ordered.put(key, requireNonNull(values.get(key))));
+        return ordered;
+    }
+
+    /** Queries all servers in parallel. A failure is recorded under the server's {@code toString()}. */
+    public <K, T> Partial<Map<K, T>> gather(Collection<K> servers, Function<K, T> query) {
+        Map<K, T> values = new LinkedHashMap<>();
+        List<Outcome> failures = new ArrayList<>();
+        map(servers, server -> attempt(server, query)).forEach((server, result) -> {
+            result.value().ifPresent(value -> values.put(server, value));
+            failures.addAll(result.failures());
+        });
+        return new Partial<>(values, failures);
+    }
+
+    /** Applies a change to all servers, even if some fail. The function returns what it did. */
+    public <K> List<Outcome> apply(Collection<K> servers, Function<K, String> change) {
+        Partial<Map<K, String>> results = gather(servers, change);
+        List<Outcome> outcomes = new ArrayList<>();
+        results.value().forEach((server, detail) -> outcomes.add(new Outcome(server.toString(), true, detail)));
+        outcomes.addAll(results.failures());
+        return outcomes;
+    }
+
+    private static <K, T> Partial<Optional<T>> attempt(K server, Function<K, T> query) {
+        try {
+            return new Partial<>(Optional.of(query.apply(server)), List.of());
+        } catch (AdminException failure) {
+            return new Partial<>(
+                    Optional.empty(), List.of(new Outcome(server.toString(), false, failure.getMessage())));
+        }
+    }
+
+    private Command exchange(String address, Request request) {
+        Credential credential = config.credential();
+        try {
+            return client.call(
+                            address,
+                            credential == null ? request : new SignedRequest(request, credential),
+                            config.timeout())
+                    .get();
+        } catch (InterruptedException interrupted) {
+            throw AdminException.interrupted();
+        } catch (ExecutionException failure) {
+            String cause = address + " ("
+                    + requireNonNullElse(failure.getCause(), failure).getMessage() + "); ";
+            throw new AdminException(
+                    AdminException.Kind.UNREACHABLE,
+                    nameServers().contains(address)
+                            ? "no answer from name server " + cause
+                                    + "see that it runs there, or name another one with -n"
+                            : "no response from broker " + cause
+                                    + "check that it is running and reachable from this host");
+        }
+    }
+
+    @Override
+    public void close() {
+        workers.shutdownNow();
+        client.close();
+        timer.close();
+    }
+}

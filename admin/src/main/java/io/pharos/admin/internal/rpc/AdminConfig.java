@@ -1,0 +1,31 @@
+package io.pharos.admin.internal.rpc;
+
+import io.pharos.protocol.auth.Credential;
+import io.pharos.remoting.TlsClientConfig;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How to connect to a cluster.
+ *
+ * @param nameServers {@code host:port} of every name server
+ * @param timeout for each request, including the time to connect
+ * @param tls null for plaintext
+ * @param credential signs every request; null for unsigned requests
+ */
+public record AdminConfig(
+        List<String> nameServers,
+        Duration timeout,
+        @Nullable TlsClientConfig tls,
+        @Nullable Credential credential) {
+    public AdminConfig {
+        nameServers = nameServers.stream().distinct().toList();
+        if (nameServers.isEmpty()) {
+            throw AdminException.invalid("at least one name server is required");
+        }
+        if (timeout.toMillis() <= 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
+            throw AdminException.invalid("the timeout must be between 1ms and 24h");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.pharos.admin.internal.rpc;
+
+import io.pharos.base.internal.NearestName;
+import io.pharos.protocol.frame.Quoted;
+import java.util.Collection;
+
+/** An operation failed. The message gives the cause and may contain remote text, so escape it before display. */
+public final class AdminException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private static final int NO_CODE = -1;
+
+    /** Why an operation failed. */
+    public enum Kind {
+        /** An argument is invalid. Nothing was changed. */
+        INVALID,
+        /** A named topic, group, broker, key or message does not exist. */
+        NOT_FOUND,
+        /** A server did not respond. */
+        UNREACHABLE,
+        /** A server or a safety check rejected the operation. */
+        REJECTED
+    }
+
+    private final Kind kind;
+    private final int responseCode;
+
+    public AdminException(Kind kind, String message) {
+        this(kind, NO_CODE, message);
+    }
+
+    AdminException(Kind kind, int responseCode, String message) {
+        super(message);
+        this.kind = kind;
+        this.responseCode = responseCode;
+    }
+
+    public static AdminException invalid(String message) {
+        return new AdminException(Kind.INVALID, message);
+    }
+
+    public static AdminException rejected(String message) {
+        return new AdminException(Kind.REJECTED, message);
+    }
+
+    /** Reports an unknown name. Suggests the nearest known name, or else the remedy. */
+    public static AdminException notFound(String type, String name, Collection<String> known, String remedy) {
+        String hint = NearestName.of(name, known)
+                .map(nearest -> "did you mean '" + nearest + "'?")
+                .orElse(remedy);
+        return new AdminException(Kind.NOT_FOUND, type + " '" + Quoted.bounded(name) + "' does not exist; " + hint);
+    }
+
+    /** Restores the thread's interrupt flag and returns the exception to throw. */
+    public static AdminException interrupted() {
+        Thread.currentThread().interrupt();
+        return new AdminException(Kind.UNREACHABLE, "interrupted");
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Whether a server responded with this code. */
+    public boolean hasCode(int code) {
+        return responseCode == code;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

@@ -1,0 +1,29 @@
+package io.pharos.admin.internal.rpc;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Data from several servers. It is incomplete if there are failures. */
+public record Partial<T>(T value, List<Outcome> failures) {
+    public <R> Partial<R> map(Function<T, R> mapper) {
+        return new Partial<>(mapper.apply(value), failures);
+    }
+
+    /** The same data with additional failures. */
+    public Partial<T> plus(List<Outcome> more) {
+        return new Partial<>(
+                value,
+                Stream.concat(failures.stream(), more.stream()).distinct().toList());
+    }
+
+    /** Throws if any server failed. */
+    public void requireComplete() {
+        if (!failures.isEmpty()) {
+            throw new AdminException(
+                    AdminException.Kind.UNREACHABLE,
+                    failures.stream().map(Outcome::detail).collect(Collectors.joining("; ")));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.pharos.app.internal.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.base.Clock;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command that connects to a cluster. Expected failures become one line on standard error and an exit code. */
+@Command(sortOptions = false, abbreviateSynopsis = true, usageHelpWidth = 100)
+public abstract class ClientCommand implements Callable<Integer> {
+    /** Exit code: everything succeeded. */
+    public static final int DONE = 0;
+
+    /** Exit code: failed or partly failed. */
+    public static final int FAILED = 1;
+
+    /** Exit code: invalid usage. */
+    public static final int USAGE = 2;
+
+    enum Format {
+        TABLE,
+        JSON
+    }
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection = new ConnectionOptions();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            order = 101,
+            description = "table (default) or json.")
+    private Format format = Format.TABLE;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            order = 110,
+            description = "Shows this help.")
+    boolean help;
+
+    private @Nullable AdminClient admin;
+
+    @Override
+    public final Integer call() throws InterruptedException {
+        try {
+            rejectOptionsBeforeVerb();
+            return run();
+        } catch (AdminException failure) {
+            if (failure.kind() == AdminException.Kind.INVALID) {
+                throw usage(failure.getMessage());
+            }
+            return fail(failure.getMessage());
+        } catch (IOException failure) {
+            return fail(String.valueOf(failure.getMessage()));
+        } finally {
+            if (admin != null) {
+                admin.close();
+            }
+        }
+    }
+
+    /** Runs the command and returns its exit code. */
+    protected abstract int run() throws IOException, InterruptedException;
+
+    /** The validated connection options. */
+    protected final AdminConfig connection() {
+        return connection.resolve(environment().variables());
+    }
+
+    /** A client that is closed when the command ends. */
+    protected final AdminClient admin() {
+        if (admin == null) {
+            admin = new AdminClient(connection(), Clock.system());
+        }
+        return admin;
+    }
+
+    protected final Output output() {
+        return new Output(commandLine(), format == Format.JSON);
+    }
+
+    protected final Environment environment() {
+        return ((Environment.Provider) requireNonNull(spec).root().userObject()).environment();
+    }
+
+    protected final CommandLine commandLine() {
+        return requireNonNull(spec).commandLine();
+    }
+
+    /** The exception to throw for invalid usage. */
+    protected final ParameterException usage(String problem) {
+        return new ParameterException(commandLine(), problem);
+    }
+
+    /** Prints an error and returns the command's exit code for failures. */
+    protected final int fail(String cause) {
+        output().notice(cause);
+        return requireNonNull(spec).exitCodeOnExecutionException();
+    }
+
+    /** In {@code drain -n X status} the parent would consume the option, and the verb would use another cluster. */
+    private void rejectOptionsBeforeVerb() {
+        if (!commandLine().getParent().getParseResult().matchedArgs().isEmpty()) {
+            throw usage("put options and arguments after '" + commandLine().getCommandName() + "'");
+        }
+    }
+}
