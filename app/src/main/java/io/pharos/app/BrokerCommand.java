@@ -6,6 +6,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerConfigReader;
 import io.pharos.server.config.InvalidConfig;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
@@ -54,13 +55,12 @@ final class BrokerCommand implements Callable<Integer> {
             flags.put("namesrvAddr", nameServers);
         }
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
-        BrokerConfig config = run.configure(SERVER, () -> read(options.configFile(), flags));
+        BrokerConfig config = run.configure(SERVER, () -> read(options.configFile(), flags, options.warnings(line)));
         if (config == null) {
             return ServerRun.FAILED;
         }
         if (options.print()) {
-            line.getOut().print(config.printed());
-            line.getOut().flush();
+            run.print(config);
             return 0;
         }
         Broker broker = run.start(SERVER, () -> Broker.start(config, Clock.system()));
@@ -87,12 +87,13 @@ final class BrokerCommand implements Callable<Integer> {
     }
 
     /** Reads the settings of a broker. */
-    static BrokerConfig read(@Nullable Path file, Map<String, String> flags) throws InvalidConfig {
+    static BrokerConfig read(@Nullable Path file, Map<String, String> flags, List<String> warnings)
+            throws InvalidConfig {
         BrokerConfigReader reader =
                 BrokerConfig.reader().systemProperties(ServerRun.properties()).environment(System.getenv());
         if (file != null) {
             reader.file(file);
         }
-        return reader.flags(flags).build();
+        return reader.flags(flags).remarks(warnings).build();
     }
 }

@@ -6,6 +6,7 @@ import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.config.NameServerConfigReader;
 import io.pharos.server.config.InvalidConfig;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
@@ -56,7 +57,7 @@ final class NameServerCommand implements Callable<Integer> {
         }
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
         Path file = options.configFile();
-        NameServerConfig config = run.configure(SERVER, () -> read(file, flags));
+        NameServerConfig config = run.configure(SERVER, () -> read(file, flags, options.warnings(line)));
         if (config == null) {
             return ServerRun.FAILED;
         }
@@ -64,8 +65,7 @@ final class NameServerCommand implements Callable<Integer> {
             line.getOut().println("load config properties file OK, " + file);
         }
         if (options.print()) {
-            line.getOut().print(config.printed());
-            line.getOut().flush();
+            run.print(config);
             return 0;
         }
         NameServer server = run.start(SERVER, () -> NameServer.start(config, Clock.system()));
@@ -85,13 +85,14 @@ final class NameServerCommand implements Callable<Integer> {
     }
 
     /** Reads the settings of a name server. */
-    static NameServerConfig read(@Nullable Path file, Map<String, String> flags) throws InvalidConfig {
+    static NameServerConfig read(@Nullable Path file, Map<String, String> flags, List<String> warnings)
+            throws InvalidConfig {
         NameServerConfigReader reader = NameServerConfig.reader()
                 .systemProperties(ServerRun.properties())
                 .environment(System.getenv());
         if (file != null) {
             reader.file(file);
         }
-        return reader.flags(flags).build();
+        return reader.flags(flags).remarks(warnings).build();
     }
 }

@@ -1,11 +1,15 @@
 package io.pharos.app;
 
+import io.pharos.protocol.frame.Quoted;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The options that name server and broker have in common: those of the original's scripts, and more. */
 final class ServerOptions {
@@ -16,7 +20,7 @@ final class ServerOptions {
     private @Nullable Path configFile;
 
     @Option(
-            names = {"-p", "--printConfigItem"},
+            names = {"-p", "--printConfigItem", "-m", "--printImportantConfig"},
             description = "Prints all settings and ends.")
     private boolean print;
 
@@ -38,6 +42,31 @@ final class ServerOptions {
             paramLabel = "KEY=VALUE",
             description = "Any setting; wins over the file. May be repeated.")
     private Map<String, String> settings = new HashMap<>();
+
+    @Option(names = "--enable-proxy", hidden = true)
+    private boolean enableProxy;
+
+    /** Common in compose files, although Apache RocketMQ ignores them. */
+    @Parameters(hidden = true, paramLabel = "KEY=VALUE")
+    private List<String> trailing = new ArrayList<>();
+
+    /** One warning per argument that has no effect. Values are left out, because they may be secrets. */
+    List<String> warnings(CommandLine line) {
+        List<String> warnings = new ArrayList<>();
+        for (String argument : trailing) {
+            int equals = argument.indexOf('=');
+            if (equals < 1) {
+                throw new CommandLine.UnmatchedArgumentException(line, List.of(argument));
+            }
+            String key = Quoted.bounded(argument.substring(0, equals));
+            warnings.add("argument " + key + " is ignored, as by Apache RocketMQ; to apply it, write --set " + key
+                    + "=VALUE");
+        }
+        if (enableProxy) {
+            warnings.add("--enable-proxy has no effect; run Apache RocketMQ's proxy separately for gRPC clients");
+        }
+        return warnings;
+    }
 
     @Nullable
     Path configFile() {

@@ -1,6 +1,7 @@
 package io.pharos.app;
 
 import io.pharos.server.config.InvalidConfig;
+import io.pharos.server.config.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -65,6 +66,13 @@ final class ServerRun {
             fail(server, invalid);
             return null;
         }
+    }
+
+    /** Prints the settings to standard output and their warnings to standard error. */
+    void print(Settings config) {
+        config.remarks().forEach(remark -> err.println("pharos: warning: " + remark));
+        out.print(config.printed());
+        out.flush();
     }
 
     /** Starts a server; null when that failed, which has been told. */

@@ -7,6 +7,7 @@ import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
@@ -17,15 +18,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs everything there is on this machine's loopback address, to try it out. */
+/** Runs a name server and a broker in one process. */
 @Command(
         mixinStandardHelpOptions = true,
         name = "standalone",
-        description = "Runs name server and broker on the loopback address, with their data in a local folder.",
+        description = "Runs name server and broker in one process, with their data in a local folder.",
         sortOptions = false,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class StandaloneCommand implements Callable<Integer> {
-    private static final String LOOPBACK = "127.0.0.1";
 
     private final IntConsumer end;
 
@@ -35,18 +35,31 @@ final class StandaloneCommand implements Callable<Integer> {
     @Option(names = "--port", defaultValue = "9876", description = "Port of the name server; default ${DEFAULT-VALUE}.")
     private String port = "9876";
 
-    @Option(
-            names = "--broker-port",
-            defaultValue = "10911",
-            description = "Port of the broker; default ${DEFAULT-VALUE}.")
-    private String brokerPort = "10911";
+    @Option(names = "--broker-port", description = "Port of the broker; default 10911.")
+    private @Nullable String brokerPort;
+
+    @Option(names = "--data", paramLabel = "FOLDER", description = "Folder of all files; default data/standalone.")
+    private @Nullable Path data;
 
     @Option(
-            names = "--data",
-            paramLabel = "FOLDER",
-            defaultValue = "data/standalone",
-            description = "Folder of all files; default ${DEFAULT-VALUE}.")
-    private Path data = Path.of("data", "standalone");
+            names = "--bind",
+            paramLabel = "ADDRESS",
+            description = "Local address of both servers; default 127.0.0.1. Use 0.0.0.0 in a container.")
+    private @Nullable String bind;
+
+    @Option(
+            names = {"-c", "--configFile"},
+            paramLabel = "FILE",
+            description =
+                    "Broker properties file. Its bind address, TLS and access keys also apply to the name server.")
+    private @Nullable Path configFile;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "A setting that wins over the file; nameserver.KEY is for the name server only. May be repeated.")
+    private Map<String, String> settings = new HashMap<>();
 
     StandaloneCommand(IntConsumer end) {
         this.end = end;
@@ -56,19 +69,32 @@ final class StandaloneCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandLine line = VersionCommand.lineOf(spec);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
-        Path folder = data.toAbsolutePath().normalize();
-        NameServer nameServer = startNameServer(run, folder.resolve("nameserver"));
+        Path folder = (data == null ? Path.of("data", "standalone") : data)
+                .toAbsolutePath()
+                .normalize();
+        StandaloneConfig configs = new StandaloneConfig(configFile, flags(folder), folder);
+        BrokerConfig shared = run.configure(BrokerCommand.SERVER, () -> configs.broker(""));
+        NameServerConfig config =
+                shared == null ? null : run.configure(NameServerCommand.SERVER, () -> configs.nameServer(shared));
+        if (config == null) {
+            return ServerRun.FAILED;
+        }
+        NameServer nameServer = run.start(NameServerCommand.SERVER, () -> NameServer.start(config, Clock.system()));
         if (nameServer == null) {
             return ServerRun.FAILED;
         }
-        Broker broker = startBroker(run, folder.resolve("broker"), LOOPBACK + ":" + nameServer.port());
+        String address = StandaloneConfig.localHost(config) + ":" + nameServer.port();
+        BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(address));
+        Broker broker = brokerConfig == null
+                ? null
+                : run.start(BrokerCommand.SERVER, () -> Broker.start(brokerConfig, Clock.system()));
         if (broker == null) {
             nameServer.close();
             return ServerRun.FAILED;
         }
         line.getOut().println(NameServerCommand.booted(nameServer));
         line.getOut().println(BrokerCommand.booted(broker));
-        greet(line.getOut(), nameServer, broker, folder);
+        greet(line.getOut(), address, nameServer, broker, folder);
         return run.serve(() -> {
             int code = BrokerCommand.stop(broker, line);
             nameServer.close();
@@ -76,37 +102,23 @@ final class StandaloneCommand implements Callable<Integer> {
         });
     }
 
-    private @Nullable NameServer startNameServer(ServerRun run, Path folder) {
-        NameServerConfig config = run.configure(
-                NameServerCommand.SERVER,
-                () -> NameServerCommand.read(
-                        null, Map.of("bindAddress", LOOPBACK, "listenPort", port, "dataDir", folder.toString())));
-        return config == null
-                ? null
-                : run.start(NameServerCommand.SERVER, () -> NameServer.start(config, Clock.system()));
+    private Map<String, String> flags(Path folder) {
+        Map<String, String> flags = new HashMap<>(settings);
+        flags.putIfAbsent(StandaloneConfig.NAME_SERVER_PREFIX + "listenPort", port);
+        if (bind != null) {
+            flags.put("bindAddress", bind);
+        }
+        if (brokerPort != null) {
+            flags.put("listenPort", brokerPort);
+        }
+        if (data != null) {
+            flags.put("storePathRootDir", folder.resolve("broker").toString());
+        }
+        return flags;
     }
 
-    private @Nullable Broker startBroker(ServerRun run, Path folder, String nameServer) {
-        BrokerConfig config = run.configure(
-                BrokerCommand.SERVER,
-                () -> BrokerCommand.read(
-                        null,
-                        Map.of(
-                                "bindAddress",
-                                LOOPBACK,
-                                "listenPort",
-                                brokerPort,
-                                "brokerName",
-                                "broker-a",
-                                "namesrvAddr",
-                                nameServer,
-                                "storePathRootDir",
-                                folder.toString())));
-        return config == null ? null : run.start(BrokerCommand.SERVER, () -> Broker.start(config, Clock.system()));
-    }
+    private static void greet(PrintWriter out, String address, NameServer nameServer, Broker broker, Path folder) {
 
-    private static void greet(PrintWriter out, NameServer nameServer, Broker broker, Path folder) {
-        String address = LOOPBACK + ":" + nameServer.port();
         out.println();
         out.println("name server   " + address);
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));

@@ -117,12 +117,12 @@ class FailedStartTest {
     @Test
     void severalBadValuesOfAFileAreToldTogether() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("ns.properties"), "listenPort=70000\nneedWaitForService=ja\nfrmeMaxLength=1\n");
+                folder.resolve("ns.properties"), "listenPort=70000\nclientSigned=ja\nfrmeMaxLength=1\n");
 
         failsToStart("-c", file.toString())
                 .startsWith(NOT_STARTED + "invalid configuration: ")
                 .contains("listenPort=[70000] in file ns.properties: it must be a whole number from 0 to 65535")
-                .contains("needWaitForService=[ja] in file ns.properties: it must be true or false");
+                .contains("clientSigned=[ja] in file ns.properties: it must be true or false");
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,11 +53,14 @@ public final class Broker implements AutoCloseable {
      */
     private static final int VIP_DISTANCE = 2;
 
-    private final BrokerConfig config;
+    private volatile BrokerConfig config;
+    private Scheduler.@Nullable Cancellation offsetFlush;
+    private final @Nullable HttpEndpoint exporter;
     private final BrokerThreads threads;
     private final BrokerFiles files;
     private final Arrivals arrivals;
     private final ServicePermission permission;
+    private final RoutePermission routePermission;
     private final Messaging messaging;
     private final ClientSetup clients;
     private final MembersFile members;
@@ -82,14 +86,12 @@ public final class Broker implements AutoCloseable {
         Clock clock = threads.clock();
         LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         permission = new ServicePermission(settings.live().brokerPermission(), clock);
+        routePermission = new RoutePermission(
+                permission::announced, () -> files.store().refusal().isPresent());
         clients = ClientSetup.of(config, files, clock, threads.timer(), threads.keeping(), this::onceCaughtUp);
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
         clients.clients().expect(members.load());
-        Statistics statistics = new Statistics(
-                new Statistics.Names(
-                        config.get(BrokerKeys.BROKER_CLUSTER_NAME), files.groups()::contains, files.topics()::isSystem),
-                clock,
-                Machine.heapBytes() / HEAP_OF_A_COUNTED_GROUP);
+        Statistics statistics = newStatistics();
         messaging = Messaging.of(
                 config,
                 files,
@@ -101,22 +103,17 @@ public final class Broker implements AutoCloseable {
         access.show(threads.metrics(), () -> 0);
         nameServers = new NameServers(
                 config,
-                () -> new BrokerState(files.topics().table(), permission.announced()),
+                () -> new BrokerState(files.topics().table(), routePermission.current()),
                 new OrderedTopics(files.topics(), threads.keeping()),
                 access.peerCredential(),
                 threads.timer(),
                 clock);
-        RequestTable.Builder table = BrokerRequestTable.of(
-                new BrokerRequestTable.Subjects(
-                        files, messaging, clients, statistics, config.identity(), nameServers::announced),
-                threads,
-                noise);
-        new ConfigHandlers(settings, nameServers::announced).enter(table, threads.admin());
-        new MessageHandlers(files.store(), config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH)).enter(table, threads.admin());
-        nameServers.enter(table);
+        nameServers.configure(config);
+        RequestTable.Builder table = requestTable(settings, statistics, noise);
         table.behind(access.rules()::gate);
         arrivals.deliverTo(messaging.pulling(), files.delayed());
         // Before the first request: an update that is answered has its effect.
+        settings.onChange(live -> reconfigure(this.config.updated(settings.current())));
         settings.onChange(this::changed);
         try {
             server = RemotingServer.builder(RemotingSetup.of(config), table.build(), clock, threads.timer())
@@ -131,7 +128,52 @@ public final class Broker implements AutoCloseable {
         }
         listening.complete(server);
         showState(statistics);
+        exporter = threads.startExporter(config);
         begin(statistics);
+    }
+
+    private Statistics newStatistics() {
+        return new Statistics(
+                new Statistics.Names(
+                        config.get(BrokerKeys.BROKER_CLUSTER_NAME), files.groups()::contains, files.topics()::isSystem),
+                threads.clock(),
+                Machine.heapBytes() / HEAP_OF_A_COUNTED_GROUP);
+    }
+
+    private RequestTable.Builder requestTable(
+            ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise) {
+        RequestTable.Builder table = BrokerRequestTable.of(
+                new BrokerRequestTable.Subjects(
+                        files, messaging, clients, statistics, config.identity(), nameServers::announced),
+                threads,
+                noise);
+        new ConfigHandlers(settings, nameServers::announced).enter(table, threads.admin());
+        new MessageHandlers(files.store(), () -> config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
+                .enter(table, threads.admin());
+        nameServers.enter(table);
+        return table;
+    }
+
+    /** Applies the run-time keys that are not part of {@link LiveSettings}. */
+    private void reconfigure(BrokerConfig next) {
+        long previousInterval = config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
+        config = next;
+        files.store().configure(StoreSetup.of(next), StoreSetup.limits(next), BrokerFiles.memoryBytes(next));
+        messaging.configure(next);
+        nameServers.configure(next);
+        if (next.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL) != previousInterval) {
+            scheduleOffsetFlush();
+        }
+    }
+
+    private synchronized void scheduleOffsetFlush() {
+        if (offsetFlush != null) {
+            offsetFlush.cancel();
+        }
+        offsetFlush = threads.keeping()
+                .every(
+                        Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)),
+                        files.offsets()::persist);
     }
 
     private void onceCaughtUp(Runnable task) {
@@ -142,6 +184,7 @@ public final class Broker implements AutoCloseable {
         BrokerMetrics shown = new BrokerMetrics(threads.metrics(), config.get(BrokerKeys.BROKER_CLUSTER_NAME), name());
         shown.messages(statistics, files);
         shown.lag(files, threads.clock());
+        new ConnectionMetrics(shown, clients.clients()).register();
         shown.state(permission, files, clients.clients());
         clients.show(threads.metrics());
         shown.storage(files.store(), threads.clock());
@@ -178,13 +221,11 @@ public final class Broker implements AutoCloseable {
         messaging.pulling().start(threads.timer());
         files.delayed().start();
         statistics.start(threads.timer());
-        threads.keeping()
-                .every(
-                        Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)),
-                        files.offsets()::persist);
+        scheduleOffsetFlush();
         threads.keeping().every(OFFSETS_NOTED, files.offsets()::note);
         threads.keeping().every(MEMBERS_NOTED, () -> members.note(this::present));
         files.topics().onChange(nameServers::changed);
+        routePermission.watch(threads.timer(), nameServers::changed);
         nameServers.start();
         threads.vitals()
                 .serving(
@@ -214,9 +255,10 @@ public final class Broker implements AutoCloseable {
             LogLimiter noise = new LogLimiter(clock, "updates that changed nothing", LOG_PERIOD, LOG_LINES);
             ConfigStore<LiveSettings> settings = config.inForce(FileOps.system(), noise);
             Arrivals arrivals = new Arrivals();
-            BrokerFiles files = BrokerFiles.open(config, settings.live(), arrivals, threads.delaying(), clock);
+            BrokerConfig current = config.updated(settings.current());
+            BrokerFiles files = BrokerFiles.open(current, settings.live(), arrivals, threads.delaying(), clock);
             try {
-                return new Broker(config, settings, threads, files, arrivals);
+                return new Broker(current, settings, threads, files, arrivals);
             } catch (IOException | RuntimeException failure) {
                 files.close();
                 throw failure;
@@ -307,6 +349,9 @@ public final class Broker implements AutoCloseable {
         messaging.pulling().releaseAll();
         server.close();
         arrivals.deliverTo();
+        if (exporter != null) {
+            exporter.close();
+        }
         threads.endWork();
         long delayed = files.delayed().waiting();
         LeftBehind left = new LeftBehind(farewell.untold(), delayed, files.close());

@@ -94,7 +94,7 @@ record BrokerFiles(
     }
 
     /** What is behind the log's end by less than this is held to be in memory still. */
-    private static long memoryBytes(BrokerConfig config) {
+    static long memoryBytes(BrokerConfig config) {
         long physical = Machine.memoryBytes();
         return physical / 100 * config.get(BrokerKeys.ACCESS_MESSAGE_IN_MEMORY_MAX_RATIO);
     }

@@ -4,16 +4,19 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.stats.internal.IncomingMessages;
 import io.pharos.protocol.route.Names;
-import io.pharos.protocol.route.TopicConfig;
 import io.pharos.server.ServerMetrics;
 import io.pharos.store.MessageStore;
-import java.io.UncheckedIOException;
-import java.time.Duration;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
-import java.util.OptionalDouble;
+import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +27,8 @@ import java.util.stream.Stream;
 final class BrokerMetrics {
     private static final String[] SELF = {"cluster", "node_type", "node_id"};
 
-    /** What a scrape may spend on queues that nobody has used since the start; after 4 s the answer is 503. */
-    private static final Duration MOST_LOOKING = Duration.ofSeconds(2);
+    /** Bounds the size of a scrape: each histogram takes nine lines. */
+    private static final int MAX_SIZE_HISTOGRAMS = 1_000;
 
     private final ServerMetrics metrics;
     private final String cluster;
@@ -46,6 +49,10 @@ final class BrokerMetrics {
                 .toArray(String[]::new);
     }
 
+    private String[] values(BrokerFiles files, IncomingMessages.Series series) {
+        return values(series.topic(), series.type(), isSystem(files, series.topic(), ""));
+    }
+
     /** What comes in and what is given out. */
     void messages(Statistics statistics, BrokerFiles files) {
         List<String> in = labels("topic", "message_type", "is_system");
@@ -53,14 +60,19 @@ final class BrokerMetrics {
                 "rocketmq_messages_in_total",
                 "Messages that were stored.",
                 in,
-                all -> statistics.eachTopic((topic, group, messages, bytes) ->
-                        all.call((double) messages, values(topic, "normal", isSystem(files, topic)))));
+                all -> statistics
+                        .incoming()
+                        .series()
+                        .forEach(series -> all.call((double) series.sizes().messages(), values(files, series))));
         metrics.counters(
                 "rocketmq_throughput_in_total",
-                "Bytes of the bodies of messages that were stored.",
+                "Bytes of the records that were stored.",
                 in,
-                all -> statistics.eachTopic((topic, group, messages, bytes) ->
-                        all.call((double) bytes, values(topic, "normal", isSystem(files, topic)))));
+                all -> statistics
+                        .incoming()
+                        .series()
+                        .forEach(series -> all.call((double) series.sizes().bytes(), values(files, series))));
+        metrics.registry().register((Collector) () -> messageSizes(statistics, files, in));
         List<String> out = labels("topic", "consumer_group", "is_system", "is_retry");
         metrics.counters(
                 "rocketmq_messages_out_total",
@@ -68,67 +80,58 @@ final class BrokerMetrics {
                 out,
                 all -> statistics.eachGroup((topic, group, messages, bytes) -> all.call(
                         (double) messages,
-                        values(topic, String.valueOf(group), isSystem(files, topic), isRetry(topic)))));
+                        values(
+                                topic,
+                                String.valueOf(group),
+                                isSystem(files, topic, String.valueOf(group)),
+                                isRetry(topic)))));
         metrics.counters(
                 "rocketmq_throughput_out_total",
                 "Bytes of messages that were given out.",
                 out,
                 all -> statistics.eachGroup((topic, group, messages, bytes) -> all.call(
-                        (double) bytes, values(topic, String.valueOf(group), isSystem(files, topic), isRetry(topic)))));
+                        (double) bytes,
+                        values(
+                                topic,
+                                String.valueOf(group),
+                                isSystem(files, topic, String.valueOf(group)),
+                                isRetry(topic)))));
         metrics.counters(
                 "rocketmq_send_to_dlq_messages_total",
                 "Messages that became dead letters.",
-                labels("consumer_group"),
-                all -> statistics.eachDead((group, count) -> all.call(count.doubleValue(), values(group))));
+                labels("topic", "consumer_group", "is_system"),
+                all -> statistics.eachDeadByTopic((topic, group, messages, bytes) -> all.call(
+                        (double) messages,
+                        values(topic, String.valueOf(group), isSystem(files, topic, String.valueOf(group))))));
     }
 
-    /**
-     * How far groups are behind. The first look into a queue after a start takes the disk, so where there are very many queues
-     * the groups come in over several scrapes.
-     */
+    private HistogramSnapshot messageSizes(Statistics statistics, BrokerFiles files, List<String> labels) {
+        HistogramSnapshot.Builder histogram =
+                HistogramSnapshot.builder().name("rocketmq_message_size").help("Bytes per stored record.");
+        statistics
+                .incoming()
+                .series()
+                .limit(MAX_SIZE_HISTOGRAMS)
+                .forEach(series -> histogram.dataPoint(HistogramDataPointSnapshot.builder()
+                        .labels(Labels.of(labels, List.of(values(files, series))))
+                        .classicHistogramBuckets(series.sizes().buckets())
+                        .sum((double) series.sizes().bytes())
+                        .build()));
+        return histogram.build();
+    }
+
+    /** Consumer lag. */
     void lag(BrokerFiles files, Clock clock) {
+        new LagMetrics(this, files, clock).register();
+    }
+
+    /** Registers gauges with the broker's labels in addition to the given ones. */
+    void gauges(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> source) {
         metrics.gauges(
-                "rocketmq_consumer_lag_messages",
-                "Messages that a group has not consumed yet.",
-                labels("topic", "consumer_group", "is_retry"),
-                all -> {
-                    long began = clock.monotonicNanos();
-                    for (String group : files.groups().all().keySet()) {
-                        for (String topic : files.offsets().topicsOf(group)) {
-                            TopicConfig config = files.topics().find(topic);
-                            if (config != null
-                                    && (isOpened(files, config)
-                                            || clock.monotonicNanos() - began < MOST_LOOKING.toNanos())) {
-                                lag(files, group, config)
-                                        .ifPresent(lag -> all.call(lag, values(topic, group, isRetry(topic))));
-                            }
-                        }
-                    }
-                });
-    }
-
-    private static boolean isOpened(BrokerFiles files, TopicConfig topic) {
-        return IntStream.range(0, topic.readQueues())
-                .noneMatch(queueId -> files.queues().isUnopened(topic.name(), queueId));
-    }
-
-    /** Empty when a queue cannot be read: whoever uses it hears so, and all other metrics are wanted then. */
-    private static OptionalDouble lag(BrokerFiles files, String group, TopicConfig topic) {
-        try {
-            return OptionalDouble.of((double) messagesLeft(files, group, topic));
-        } catch (UncheckedIOException unreadable) {
-            return OptionalDouble.empty();
-        }
-    }
-
-    private static long messagesLeft(BrokerFiles files, String group, TopicConfig topic) {
-        long lag = 0;
-        for (int queueId = 0; queueId < topic.readQueues(); queueId++) {
-            long consumed = files.offsets().find(group, topic.name(), queueId).orElse(0);
-            long from = Math.max(consumed, files.queues().minOffset(topic.name(), queueId));
-            lag += Math.max(0, files.queues().maxOffset(topic.name(), queueId) - from);
-        }
-        return lag;
+                name,
+                help,
+                labels(labels.toArray(String[]::new)),
+                all -> source.accept((value, own) -> all.call(value, values(own))));
     }
 
     /** What the broker as a whole is. */
@@ -151,7 +154,13 @@ final class BrokerMetrics {
 
     /** What is on the disk. */
     void storage(MessageStore store, Clock clock) {
-        storage("rocketmq_storage_size", "Bytes of the commit log.", () -> store.logEnd() - store.logStart());
+        for (String name : List.of("rocketmq_storage_size", "rocketmq_storage_size_bytes")) {
+            storage(name, "Bytes of the commit log.", () -> store.logEnd() - store.logStart());
+        }
+        storage(
+                "rocketmq_storage_dispatch_behind_bytes",
+                "Bytes of the commit log that consumers cannot read yet.",
+                () -> Math.max(0, store.logEnd() - store.readableTo()));
         storage(
                 "rocketmq_storage_flush_behind_bytes",
                 "Bytes of the commit log that are not on the disk yet.",
@@ -164,10 +173,15 @@ final class BrokerMetrics {
                 "pharos_disk_used_percent",
                 "How full the disk is, the fuller one when there are two; -1 when that is not known.",
                 store::diskPercent);
-        storage("rocketmq_storage_message_reserve_time", "Milliseconds since the oldest message was stored.", () -> {
-            long earliest = store.earliestTime();
-            return earliest < 0 ? 0 : Math.max(0, clock.wallMillis() - earliest);
-        });
+        for (String unit : List.of("", "_milliseconds")) {
+            storage(
+                    "rocketmq_storage_message_reserve_time" + unit,
+                    "Milliseconds since the oldest message was stored.",
+                    () -> {
+                        long earliest = store.earliestTime();
+                        return earliest < 0 ? 0 : Math.max(0, clock.wallMillis() - earliest);
+                    });
+        }
         own(
                 "pharos_store_refusing",
                 "1 while the disk is full or fails and no message is stored, 0 otherwise.",
@@ -205,11 +219,15 @@ final class BrokerMetrics {
                 all -> all.call(value.get(), values("local", "disk")));
     }
 
-    private static String isSystem(BrokerFiles files, String topic) {
-        return Boolean.toString(files.topics().isSystem(topic));
+    static String isSystem(BrokerFiles files, String topic, String group) {
+        return Boolean.toString(files.topics().isSystem(topic) || isSystemGroup(group));
     }
 
-    private static String isRetry(String topic) {
+    static boolean isSystemGroup(String group) {
+        return group.toUpperCase(Locale.ROOT).startsWith("CID_RMQ_SYS_");
+    }
+
+    static String isRetry(String topic) {
         return Boolean.toString(topic.startsWith(Names.RETRY));
     }
 }

@@ -3,14 +3,20 @@ package io.pharos.broker;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.protocol.broker.BrokerRequests;
+import io.pharos.remoting.BindFailed;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.HttpSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.Vitals;
 import io.pharos.server.http.HttpEndpoint;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What runs before the rest of a broker is there, and ends after it.
@@ -36,13 +42,22 @@ record BrokerThreads(
         ServerMetrics metrics,
         Vitals vitals,
         @Nullable HttpEndpoint http) {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerThreads.class);
+    private static final Duration EXPORTER_TIMEOUT = Duration.ofSeconds(5);
     private static final int POOL_THREADS = 2;
     private static final int POOL_QUEUE = 10_000;
     private static final int READING_THREADS = 4;
 
     static BrokerThreads start(BrokerConfig config, Clock clock) throws IOException {
         EventLoop timer = new EventLoop("timer");
-        ServerMetrics metrics = new ServerMetrics("broker", BrokerRequests.ALL);
+        ServerMetrics metrics = new ServerMetrics(
+                "broker",
+                BrokerRequests.ALL,
+                Labels.of(
+                        "cluster",
+                        config.identity().cluster(),
+                        "node_id",
+                        config.identity().name()));
         Vitals vitals = new Vitals();
         try {
             // The first to listen and the last to close: there is an answer while the rest starts and stops.
@@ -62,6 +77,27 @@ record BrokerThreads(
         } catch (IOException | RuntimeException failure) {
             timer.close();
             throw failure;
+        }
+    }
+
+    /** Serves the metrics where Apache RocketMQ's Prometheus exporter would; null if that is off or cannot bind. */
+    @Nullable
+    HttpEndpoint startExporter(BrokerConfig config) {
+        if (!config.get(BrokerKeys.METRICS_EXPORTER_TYPE).equals("PROM")) {
+            return null;
+        }
+        String host = config.get(BrokerKeys.METRICS_PROM_EXPORTER_HOST);
+        HttpEndpoint.Setup setup = new HttpEndpoint.Setup(
+                host.isEmpty() ? config.get(BrokerKeys.BROKER_IP1) : host,
+                config.whole(BrokerKeys.METRICS_PROM_EXPORTER_PORT),
+                new BindFailed.Setting(
+                        BrokerKeys.METRICS_PROM_EXPORTER_HOST.name(), BrokerKeys.METRICS_PROM_EXPORTER_PORT.name(), ""),
+                EXPORTER_TIMEOUT);
+        try {
+            return HttpEndpoint.start(setup, metrics.registry(), vitals::health, vitals::readiness, timer, clock);
+        } catch (IOException failure) {
+            LOG.warn("Prometheus exporter not started reason=[{}]", failure.getMessage());
+            return null;
         }
     }
 

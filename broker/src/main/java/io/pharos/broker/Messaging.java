@@ -38,12 +38,7 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
             Service service,
             IntSupplier maxMessageBytes,
             LogLimiter noise) {
-        SendSettings settings = new SendSettings(
-                config.get(BrokerKeys.BROKER_CLUSTER_NAME),
-                config.get(BrokerKeys.REGION_ID),
-                config.get(BrokerKeys.TRACE_ON),
-                config.host(),
-                new WaitingRoom(StoreSetup.delays(config)));
+        SendSettings settings = sendSettings(config);
         String name = config.get(BrokerKeys.BROKER_NAME);
         Duration grace = Duration.ofSeconds(config.get(BrokerKeys.PERMISSION_GRACE_SECONDS));
         Writability writability = new Writability(
@@ -58,11 +53,7 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 retrying,
                 settings,
                 new Sending.Surroundings(service.clock(), maxMessageBytes, service.statistics(), newTopics));
-        PullSettings pulls = new PullSettings(
-                config.get(BrokerKeys.LONG_POLLING_ENABLE),
-                config.get(BrokerKeys.SHORT_POLLING_TIME_MILLS),
-                config.get(BrokerKeys.LITE_PULL_MESSAGE_ENABLE),
-                MOST_WAITING_PULLS);
+        PullSettings pulls = pullSettings(config);
         Pulling pulling = new Pulling(
                 files.store(),
                 new PullRules(name, service.permission()::isReadable, files.topics()::find, groups, pulls),
@@ -77,6 +68,29 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 service.statistics(),
                 service.reading());
         return new Messaging(sending, retrying, pulling, groups);
+    }
+
+    /** Applies the keys that can change at run time. */
+    void configure(BrokerConfig config) {
+        sending.configure(sendSettings(config));
+        pulling.configure(pullSettings(config));
+    }
+
+    private static SendSettings sendSettings(BrokerConfig config) {
+        return new SendSettings(
+                config.get(BrokerKeys.BROKER_CLUSTER_NAME),
+                config.get(BrokerKeys.REGION_ID),
+                config.get(BrokerKeys.TRACE_ON),
+                config.host(),
+                new WaitingRoom(StoreSetup.delays(config)));
+    }
+
+    private static PullSettings pullSettings(BrokerConfig config) {
+        return new PullSettings(
+                config.get(BrokerKeys.LONG_POLLING_ENABLE),
+                config.get(BrokerKeys.SHORT_POLLING_TIME_MILLS),
+                config.get(BrokerKeys.LITE_PULL_MESSAGE_ENABLE),
+                MOST_WAITING_PULLS);
     }
 
     /**

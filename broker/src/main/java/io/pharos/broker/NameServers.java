@@ -41,7 +41,8 @@ final class NameServers implements AutoCloseable {
     private final WorkerPool lookups;
     private final RemotingClient client;
     private final Registrar registrar;
-    private final List<String> addresses;
+    private List<String> addresses;
+    private boolean started;
     private final boolean severalBehindAName;
 
     /**
@@ -95,7 +96,26 @@ final class NameServers implements AutoCloseable {
         calls.enterIntoServer(table);
     }
 
-    void start() {
+    /** Applies the keys that can change at run time. */
+    synchronized void configure(BrokerConfig config) {
+        RegistrarSettings timing = settings(config);
+        String zone = config.get(BrokerKeys.ZONE_NAME);
+        registrar.configure(
+                config.identity(), zone.isBlank() ? null : zone, timing.period(), timing.registrationTimeout());
+        List<String> previous = addresses;
+        addresses = config.list(BrokerKeys.NAMESRV_ADDR);
+        if (!started || addresses.equals(previous)) {
+            return;
+        }
+        if (severalBehindAName) {
+            registrar.startBehind(addresses);
+        } else {
+            registrar.nameServers(addresses);
+        }
+    }
+
+    synchronized void start() {
+        started = true;
         if (severalBehindAName) {
             registrar.startBehind(addresses);
         } else {

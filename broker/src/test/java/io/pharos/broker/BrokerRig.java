@@ -75,7 +75,7 @@ final class BrokerRig implements AutoCloseable {
     }
 
     CompletableFuture<Command> asking(Broker broker, Request request) {
-        return asking(broker.address(), request);
+        return asking("127.0.0.1:" + broker.port(), request);
     }
 
     /** The same of any server. */

@@ -504,7 +504,7 @@ class BrokerTest {
                         "rocketmq_messages_in_total{" + self
                                 + "is_system=\"false\",message_type=\"normal\",node_id=\"b\",node_type=\"broker\",topic=\"T\"} 2.0",
                         "rocketmq_throughput_in_total{" + self
-                                + "is_system=\"false\",message_type=\"normal\",node_id=\"b\",node_type=\"broker\",topic=\"T\"} 8.0",
+                                + "is_system=\"false\",message_type=\"normal\",node_id=\"b\",node_type=\"broker\",topic=\"T\"} 400.0",
                         "rocketmq_messages_out_total{" + self
                                 + "consumer_group=\"consumers\",is_retry=\"false\",is_system=\"false\",node_id=\"b\",node_type=\"broker\",topic=\"T\"} 2.0",
                         "rocketmq_broker_permission{" + self + "node_id=\"b\",node_type=\"broker\"} 6.0");

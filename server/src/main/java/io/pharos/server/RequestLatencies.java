@@ -85,7 +85,7 @@ final class RequestLatencies implements Collector {
 
     private static final int COLUMNS = 2 * RESULT_NAMES.length;
 
-    private final String nodeType;
+    private final Labels node;
     private final String[] codes;
     private final short[] rows = new short[DENSE_CODES + EXTENSIONS];
     private final AtomicReferenceArray<Cell> cells;
@@ -93,11 +93,11 @@ final class RequestLatencies implements Collector {
     /**
      * Counts nothing yet.
      *
-     * @param nodeType the label's value that the original gives to such a server
+     * @param node labels that identify the server
      * @param known what this server answers
      */
-    RequestLatencies(String nodeType, List<RequestSpec<?>> known) {
-        this.nodeType = nodeType;
+    RequestLatencies(Labels node, List<RequestSpec<?>> known) {
+        this.node = node;
         codes = new String[known.size() + 1];
         codes[0] = OTHER;
         for (int i = 0; i < known.size(); i++) {
@@ -141,18 +141,17 @@ final class RequestLatencies implements Collector {
     private Labels labels(int index) {
         int column = index % COLUMNS;
         return Labels.of(
-                "node_type",
-                nodeType,
-                "protocol_type",
-                "remoting",
-                "request_code",
-                codes[index / COLUMNS],
-                "response_code",
-                RESULT_NAMES[column / 2],
-                "is_long_polling",
-                "false",
-                "result",
-                column % 2 == 1 ? "oneway" : "success");
+                        "protocol_type",
+                        "remoting",
+                        "request_code",
+                        codes[index / COLUMNS],
+                        "response_code",
+                        RESULT_NAMES[column / 2],
+                        "is_long_polling",
+                        "false",
+                        "result",
+                        column % 2 == 1 ? "oneway" : "success")
+                .merge(node);
     }
 
     /** Place of a code in the table of rows; -1 when it has none. */

@@ -8,6 +8,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * metrics extend it. Thread-safe.
  */
 public class ServerMetrics implements RemotingObserver {
-    private final String nodeType;
+    private final Labels node;
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final RequestLatencies requests;
     private final Counter closed = Counter.builder()
@@ -60,8 +61,13 @@ public class ServerMetrics implements RemotingObserver {
      * @param answered the requests that it answers
      */
     public ServerMetrics(String nodeType, List<RequestSpec<?>> answered) {
-        this.nodeType = nodeType;
-        this.requests = new RequestLatencies(nodeType, answered);
+        this(nodeType, answered, Labels.EMPTY);
+    }
+
+    /** The same, with labels that identify this server in the {@code rocketmq_} metrics. */
+    public ServerMetrics(String nodeType, List<RequestSpec<?>> answered, Labels identity) {
+        this.node = identity.add("node_type", nodeType);
+        this.requests = new RequestLatencies(node, answered);
         registry.register(requests);
         // Shown from the first scrape on, so that a first event is a rise and not a beginning.
         Stream.of(CloseCause.values()).forEach(cause -> closed.initLabelValues(word(cause)));
@@ -119,11 +125,13 @@ public class ServerMetrics implements RemotingObserver {
      * @param lengths by name of the pool
      */
     public final void waiting(Map<String, IntSupplier> lengths) {
-        gauges(
-                "rocketmq_processor_watermark",
-                "Tasks that wait, by the threads that they wait for.",
-                List.of("node_type", "processor"),
-                values -> lengths.forEach((name, length) -> values.call(length.getAsInt(), nodeType, name)));
+        GaugeWithCallback.builder()
+                .name("rocketmq_processor_watermark")
+                .help("Tasks that wait, by the threads that they wait for.")
+                .constLabels(node)
+                .labelNames("processor")
+                .callback(values -> lengths.forEach((name, length) -> values.call(length.getAsInt(), name)))
+                .register(registry);
     }
 
     /**

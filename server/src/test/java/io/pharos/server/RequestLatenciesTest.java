@@ -10,6 +10,7 @@ import io.pharos.protocol.namesrv.BrokerHeartbeat;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class RequestLatenciesTest {
     private static final long MICRO = 1_000;
     private static final List<RequestSpec<?>> KNOWN = List.of(GetRouteInfo.SPEC, BrokerHeartbeat.SPEC, SetFence.SPEC);
 
-    private final RequestLatencies latencies = new RequestLatencies("nameserver", KNOWN);
+    private final RequestLatencies latencies = new RequestLatencies(Labels.of("node_type", "nameserver"), KNOWN);
 
     @Test
     void whatIsKnownIsToldApart() {
@@ -83,7 +84,7 @@ class RequestLatenciesTest {
             throw new IllegalStateException();
         });
 
-        assertThatThrownBy(() -> new RequestLatencies("nameserver", List.of(far)))
+        assertThatThrownBy(() -> new RequestLatencies(Labels.of("node_type", "nameserver"), List.of(far)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("2000");
     }

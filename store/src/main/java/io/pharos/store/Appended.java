@@ -6,12 +6,19 @@ public final class Appended {
     private final long queueOffset;
     private final long storeMillis;
     private final boolean durable;
+    private final int bytes;
 
-    Appended(long[] physicalOffsets, long queueOffset, long storeMillis, boolean durable) {
+    Appended(long[] physicalOffsets, long queueOffset, long storeMillis, int bytes, boolean durable) {
+        this.bytes = bytes;
         this.physicalOffsets = physicalOffsets;
         this.queueOffset = queueOffset;
         this.storeMillis = storeMillis;
         this.durable = durable;
+    }
+
+    /** Total size of the records in the commit log. */
+    public int bytes() {
+        return bytes;
     }
 
     /** Number of messages. */
@@ -40,6 +47,6 @@ public final class Appended {
     }
 
     Appended notDurable() {
-        return new Appended(physicalOffsets, queueOffset, storeMillis, false);
+        return new Appended(physicalOffsets, queueOffset, storeMillis, bytes, false);
     }
 }

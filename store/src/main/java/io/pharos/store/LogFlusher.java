@@ -17,7 +17,7 @@ final class LogFlusher {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final CommitLog log;
-    private final StoreSettings settings;
+    private volatile StoreSettings settings;
     private final Clock clock;
     private final LogWriter writer;
     private volatile long flushed;
@@ -142,5 +142,9 @@ final class LogFlusher {
             at += record.size();
         }
         return -1;
+    }
+
+    void configure(StoreSettings next) {
+        settings = next;
     }
 }

@@ -39,7 +39,7 @@ final class LogWriter {
 
     private final CommitLog log;
     private final Queues queues;
-    private final StoreSettings settings;
+    private volatile StoreSettings settings;
     private final Clock clock;
     private final ArrivalListener arrivals;
     private final ReentrantLock lock = new ReentrantLock();
@@ -333,7 +333,7 @@ final class LogWriter {
         }
         lastRecord = offsets[offsets.length - 1];
         log.endsAt(at);
-        return new Appended(offsets, first, millis, true);
+        return new Appended(offsets, first, millis, total, true);
     }
 
     /** The segment with room for some bytes at the log's end; a full one is closed with a blank record. */
@@ -485,4 +485,8 @@ final class LogWriter {
      * @param lastRecord where that begins, or one shortly before it; negative when none is known
      */
     record Mark(long end, long storeMillis, long lastRecord) {}
+
+    void configure(StoreSettings next) {
+        settings = next;
+    }
 }

@@ -2,6 +2,7 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
+import io.pharos.base.Scheduler;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import java.io.IOException;
@@ -36,7 +37,8 @@ public final class MessageStore implements AutoCloseable {
     private static final Duration OVERDUE_PERIOD = Duration.ofMillis(250);
     private static final int AHEAD_QUARTER = 4;
 
-    private final StoreSettings settings;
+    private volatile StoreSettings settings;
+    private Scheduler.@Nullable Cancellation periodicFlush;
     private final StoreFolder folder;
     private final CommitLog log;
     private final Queues queues;
@@ -140,10 +142,11 @@ public final class MessageStore implements AutoCloseable {
         retention.look();
         if (commit != null) {
             commit.start();
-            long limit = settings.syncTimeout().toNanos();
-            flushing.every(OVERDUE_PERIOD, () -> commit.answerOverdue(limit));
+            flushing.every(
+                    OVERDUE_PERIOD,
+                    () -> commit.answerOverdue(settings.syncTimeout().toNanos()));
         } else {
-            flushing.every(settings.flushInterval(), flusher::flushIfDue);
+            periodicFlush = flushing.every(settings.flushInterval(), flusher::flushIfDue);
         }
         if (opened.records() > 0) {
             // What was read now is not read again after the next crash.
@@ -375,6 +378,25 @@ public final class MessageStore implements AutoCloseable {
     /** How long the append that is under way has been; 0 when none is. Milliseconds. */
     public long appendingMillis() {
         return writer.busyNanos() / 1_000_000;
+    }
+
+    /**
+     * Changes the store host, flush timing, timeouts and read limits at run time.
+     *
+     * @param next must have the same paths, file sizes, delay levels and flush mode as the current settings
+     */
+    public synchronized void configure(StoreSettings next, ReadLimits limits, long memoryBytes) {
+        if (next.syncFlush() != settings.syncFlush() || next.segmentBytes() != settings.segmentBytes()) {
+            throw new IllegalArgumentException("flush mode and segment size cannot change while the store is open");
+        }
+        if (periodicFlush != null && !next.flushInterval().equals(settings.flushInterval())) {
+            periodicFlush.cancel();
+            periodicFlush = flushing.every(next.flushInterval(), flusher::flushIfDue);
+        }
+        settings = next;
+        writer.configure(next);
+        flusher.configure(next);
+        reader.configure(limits, memoryBytes);
     }
 
     /** Keeps messages by other settings from now on. */

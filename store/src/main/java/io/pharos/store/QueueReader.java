@@ -17,8 +17,8 @@ final class QueueReader {
 
     private final CommitLog log;
     private final Queues queues;
-    private final ReadLimits limits;
-    private final long memoryBytes;
+    private volatile ReadLimits limits;
+    private volatile long memoryBytes;
     private final DamagedMessages damaged = new DamagedMessages();
 
     /** Where the log ended at the start: what was written since is in memory until it is pushed out. */
@@ -35,6 +35,11 @@ final class QueueReader {
         this.limits = limits;
         this.memoryBytes = memoryBytes;
         endAtStart = log.end();
+    }
+
+    void configure(ReadLimits nextLimits, long nextMemoryBytes) {
+        limits = nextLimits;
+        memoryBytes = nextMemoryBytes;
     }
 
     /** Messages that were asked for and are damaged. */

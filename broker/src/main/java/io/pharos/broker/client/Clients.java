@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.internal.ReadPositions;
 import io.pharos.broker.pull.PullGroups.Subscribed;
+import io.pharos.protocol.broker.GetAllProducerInfo;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
@@ -503,6 +504,11 @@ public final class Clients {
     /** The read positions of push consumers. */
     public ReadPositions positions() {
         return positions;
+    }
+
+    /** The connected producers by group. */
+    public Map<String, List<GetAllProducerInfo.Producer>> producersByGroup() {
+        return producers.all();
     }
 
     Producers producers() {

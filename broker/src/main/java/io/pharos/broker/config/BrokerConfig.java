@@ -2,16 +2,24 @@ package io.pharos.broker.config;
 
 import io.pharos.base.FileOps;
 import io.pharos.protocol.message.Host;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import io.pharos.store.KeyIndexSettings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All settings of one broker. Immutable. */
 public final class BrokerConfig extends Settings {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerConfig.class);
+
     private final Host host;
 
     BrokerConfig(Settings settings, Host host) {
@@ -31,12 +39,49 @@ public final class BrokerConfig extends Settings {
      * @throws IOException when files are there that cannot be read at all; names file and reason
      */
     public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter noise) throws IOException {
-        return ConfigStore.open(this, configFolder(), LiveSettings::of, ops, noise);
+        return ConfigStore.open(this, configFolder(), BrokerConfig::validated, ops, noise);
+    }
+
+    private static LiveSettings validated(Settings settings) {
+        Stream.concat(Stream.of(address(settings)), settings.list(BrokerKeys.NAMESRV_ADDR).stream())
+                .forEach(address -> {
+                    String problem = Names.addressProblem(address);
+                    if (problem != null) {
+                        throw new IllegalArgumentException(problem);
+                    }
+                });
+        if (settings.get(BrokerKeys.BROKER_IP1).matches("[^:]*:[^:]*")) {
+            throw new IllegalArgumentException("give only the host; the port belongs in advertisedPort");
+        }
+        return LiveSettings.of(settings);
+    }
+
+    /** This configuration after run-time updates. Blocks to resolve a changed {@code brokerIP1}. */
+    public BrokerConfig updated(Settings current) {
+        if (address(current).equals(address())) {
+            return new BrokerConfig(current, host);
+        }
+        String name = current.get(BrokerKeys.BROKER_IP1);
+        try {
+            return new BrokerConfig(current, Host.of(InetAddress.getByName(name), advertisedPort(current)));
+        } catch (UnknownHostException onlyKnownToClients) {
+            LOG.warn("advertised host does not resolve here, message IDs keep the previous address host=[{}]", name);
+            return new BrokerConfig(current, host);
+        }
+    }
+
+    private static int advertisedPort(Settings settings) {
+        int port = settings.whole(BrokerKeys.ADVERTISED_PORT);
+        return port == 0 ? settings.whole(ServerKeys.LISTEN_PORT) : port;
     }
 
     /** Where clients reach the broker, {@code host:port}, as the operator wrote it: perhaps by a name. */
     public String address() {
-        return get(BrokerKeys.BROKER_IP1) + ":" + get(ServerKeys.LISTEN_PORT);
+        return address(this);
+    }
+
+    private static String address(Settings settings) {
+        return settings.get(BrokerKeys.BROKER_IP1) + ":" + advertisedPort(settings);
     }
 
     /** Who the broker is to others. */

@@ -10,10 +10,12 @@ import io.pharos.server.config.KeyCatalog;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import io.pharos.server.config.SettingsReader;
+import io.pharos.store.RetentionSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -40,18 +42,45 @@ public final class BrokerConfigReader {
     private final SettingsReader settings = new SettingsReader(KEYS);
     private @Nullable String nameServers;
 
+    /** From system properties. As in Apache RocketMQ, these win over the file. */
+    private final Map<String, String> diskRatios = new HashMap<>();
+
     BrokerConfigReader() {}
 
     /** Takes what the original takes from system properties, {@code user.home} and TLS settings among them. */
     public BrokerConfigReader systemProperties(Map<String, String> properties) {
-        settings.systemProperties(properties);
+        Map<String, String> shared = new HashMap<>(properties);
         nameServers = properties.getOrDefault(NAME_SERVERS_PROPERTY, nameServers);
+        shared.remove(NAME_SERVERS_PROPERTY);
+        String zone = shared.remove("rocketmq.zone");
+        if (zone != null) {
+            settings.set(BrokerKeys.ZONE_NAME, zone, "system property rocketmq.zone");
+        }
+        for (ConfigKey<Long> key :
+                List.of(BrokerKeys.DISK_SPACE_CLEAN_FORCIBLY_RATIO, BrokerKeys.DISK_SPACE_WARNING_LEVEL_RATIO)) {
+            String fraction = shared.remove("rocketmq.broker." + key);
+            if (fraction != null) {
+                readDiskRatio(key, fraction);
+            }
+        }
+        settings.systemProperties(shared);
         return this;
     }
 
-    /** Takes ROCKETMQ_HOME and NAMESRV_ADDR, as the original does. */
+    private void readDiskRatio(ConfigKey<Long> key, String fraction) {
+        try {
+            String percent = Long.toString(Math.round(Double.parseDouble(fraction) * 100));
+            diskRatios.put(key.name(), key.parse(percent).toString());
+            settings.flags(diskRatios);
+        } catch (IllegalArgumentException invalid) {
+            settings.remark("system property rocketmq.broker." + key + " is ignored: use a fraction from 0.35 to 0.99");
+        }
+    }
+
+    /** Takes ROCKETMQ_HOME, ROCKETMQ_ZONE and NAMESRV_ADDR, as the original does. */
     public BrokerConfigReader environment(Map<String, String> variables) {
         settings.environment(variables);
+        settings.setDefault(BrokerKeys.ZONE_NAME, variables.getOrDefault("ROCKETMQ_ZONE", ""));
         if (nameServers == null) {
             nameServers = variables.get(NAME_SERVERS_VARIABLE);
         }
@@ -61,6 +90,28 @@ public final class BrokerConfigReader {
     /** Takes the original's properties file. */
     public BrokerConfigReader file(Path file) {
         settings.file(file, BrokerKeys.BROKER_CONFIG_PATH);
+        settings.flags(diskRatios);
+        dropInvalidDeleteHours();
+        return this;
+    }
+
+    private void dropInvalidDeleteHours() {
+        ConfigKey<String> key = BrokerKeys.DELETE_WHEN;
+        List<String> hours = new ArrayList<>();
+        for (String hour : settings.get(key).split(";", 0)) {
+            try {
+                var unused = RetentionSettings.hours(hour);
+                hours.add(hour);
+            } catch (IllegalArgumentException invalid) {
+                settings.remark("key " + key + ": entry ignored: " + invalid.getMessage());
+            }
+        }
+        settings.set(key, hours.isEmpty() ? key.defaultValue() : String.join(";", hours), "file");
+    }
+
+    /** Adds warnings to those that are logged at startup. */
+    public BrokerConfigReader remarks(List<String> remarks) {
+        remarks.forEach(settings::remark);
         return this;
     }
 
@@ -75,6 +126,17 @@ public final class BrokerConfigReader {
             Path moved = root().resolve(from.relativize(log));
             settings.set(BrokerKeys.STORE_PATH_COMMIT_LOG, moved.toString(), "command line");
         }
+        return this;
+    }
+
+    /** Registers only with a name server in the same process, and warns if {@code namesrvAddr} names others. */
+    public BrokerConfigReader embeddedNameServer(String address) {
+        if (settings.isSet(BrokerKeys.NAMESRV_ADDR)
+                && !settings.get(BrokerKeys.NAMESRV_ADDR).equals(address)) {
+            settings.remark(
+                    "key namesrvAddr is ignored: the broker registers with the embedded name server " + address);
+        }
+        settings.set(BrokerKeys.NAMESRV_ADDR, address, "this process");
         return this;
     }
 
@@ -109,6 +171,9 @@ public final class BrokerConfigReader {
         if (!settings.isSet(BrokerKeys.BROKER_NAME)) {
             settings.setDefault(BrokerKeys.BROKER_NAME, LocalHost.name(settings::remark));
         }
+        if (!List.of("DISABLE", "PROM").contains(settings.get(BrokerKeys.METRICS_EXPORTER_TYPE))) {
+            settings.remark("key metricsExporterType has no effect unless it is PROM; scrape metricsPort instead");
+        }
         Host host = host();
         settings.setDefault(BrokerKeys.STORE_PATH_ROOT_DIR, root().toString());
         settings.setDefault(
@@ -134,7 +199,8 @@ public final class BrokerConfigReader {
         } else {
             address = find(BrokerKeys.BROKER_IP1);
         }
-        return Host.of(address, port);
+        int advertised = settings.get(BrokerKeys.ADVERTISED_PORT).intValue();
+        return Host.of(address, advertised == 0 ? port : advertised);
     }
 
     private InetAddress find(ConfigKey<String> key) {

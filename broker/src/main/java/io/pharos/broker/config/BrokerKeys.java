@@ -32,12 +32,24 @@ public final class BrokerKeys {
     public static final ConfigKey<String> BROKER_IP1 = text(
             "brokerIP1",
             "",
-            Use.PLACE,
+            Use.LIVE,
             "Address or name that clients reach the broker by; by default the first public one of the host, else the last private one.");
+    public static final ConfigKey<Long> ADVERTISED_PORT = number(
+            "advertisedPort",
+            0,
+            0,
+            65_535,
+            Use.LIVE,
+            "Port in routes and message IDs, for Docker or NAT; 0 means listenPort. A run-time update of listenPort sets this key.");
+    public static final ConfigKey<String> ZONE_NAME = text(
+            "zoneName",
+            "",
+            Use.LIVE,
+            "Zone that the broker registers in; by default the system property rocketmq.zone, or ROCKETMQ_ZONE of the environment.");
     public static final ConfigKey<String> NAMESRV_ADDR = text(
             "namesrvAddr",
             "",
-            Use.PLACE,
+            Use.LIVE,
             "Name servers to register with, host:port separated by semicolons; by default NAMESRV_ADDR of the environment.");
     public static final ConfigKey<String> BROKER_ROLE = choice(
             "brokerRole",
@@ -53,7 +65,7 @@ public final class BrokerKeys {
             Use.START,
             "Copies that a SYNC_MASTER waits for; as there is no replication yet, more than 1 stops the start of one.");
     public static final ConfigKey<String> REGION_ID =
-            text("regionId", "DefaultRegion", Use.START, "Region that traces of messages name.");
+            text("regionId", "DefaultRegion", Use.LIVE, "Region that traces of messages name.");
 
     // BrokerConfig: topics and groups
     public static final ConfigKey<Long> BROKER_PERMISSION = number(
@@ -78,29 +90,29 @@ public final class BrokerKeys {
     public static final ConfigKey<String> MSG_TRACE_TOPIC_NAME =
             text("msgTraceTopicName", "RMQ_SYS_TRACE_TOPIC", Use.START, "Name of the topic for traces.");
     public static final ConfigKey<Boolean> TRACE_ON =
-            flag("traceOn", true, Use.START, "Answers to producers say that traces are wanted.");
+            flag("traceOn", true, Use.LIVE, "Answers to producers say that traces are wanted.");
 
     // BrokerConfig: consuming
     public static final ConfigKey<Boolean> LONG_POLLING_ENABLE = flag(
             "longPollingEnable",
             true,
-            Use.START,
+            Use.LIVE,
             "A pull that finds nothing is held for as long as its consumer wants.");
     public static final ConfigKey<Long> SHORT_POLLING_TIME_MILLS = number(
             "shortPollingTimeMills",
             1_000,
             0,
             60_000,
-            Use.START,
+            Use.LIVE,
             "Milliseconds that such a pull is held when longPollingEnable is false.");
     public static final ConfigKey<Boolean> LITE_PULL_MESSAGE_ENABLE =
-            flag("litePullMessageEnable", true, Use.START, "Pulls of lite pull consumers are answered.");
+            flag("litePullMessageEnable", true, Use.LIVE, "Pulls of lite pull consumers are answered.");
     public static final ConfigKey<Long> FLUSH_CONSUMER_OFFSET_INTERVAL = number(
             "flushConsumerOffsetInterval",
             5_000,
             100,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds between two copies of the consumers' offsets to the disk.");
     public static final ConfigKey<Long> CHANNEL_EXPIRED_TIMEOUT = number(
             "channelExpiredTimeout",
@@ -116,14 +128,14 @@ public final class BrokerKeys {
             30_000,
             1_000,
             60_000,
-            Use.START,
+            Use.LIVE,
             "Milliseconds between two whole registrations; changes are registered at once.");
     public static final ConfigKey<Long> REGISTER_BROKER_TIMEOUT_MILLS = number(
             "registerBrokerTimeoutMills",
             24_000,
             100,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds that a name server has to answer a registration.");
     public static final ConfigKey<Boolean> FETCH_NAME_SRV_ADDR_BY_DNS_LOOKUP = flag(
             "fetchNameSrvAddrByDnsLookup",
@@ -135,6 +147,17 @@ public final class BrokerKeys {
             false,
             Use.START,
             "For name servers of the original with deleteTopicWithBrokerRegistration: a changed topic is registered with all others, as these would be deleted there.");
+
+    // BrokerConfig: metrics
+    public static final ConfigKey<String> METRICS_EXPORTER_TYPE = text(
+            "metricsExporterType",
+            "DISABLE",
+            Use.START,
+            "PROM serves the metrics on metricsPromExporterPort as well as on metricsPort; other values have no effect.");
+    public static final ConfigKey<String> METRICS_PROM_EXPORTER_HOST =
+            text("metricsPromExporterHost", "", Use.PLACE, "Local address of that exporter; by default brokerIP1.");
+    public static final ConfigKey<Long> METRICS_PROM_EXPORTER_PORT =
+            number("metricsPromExporterPort", 5557, 0, 65_535, Use.START, "Port of that exporter.");
 
     // MessageStoreConfig: files
     public static final ConfigKey<String> STORE_PATH_ROOT_DIR =
@@ -181,30 +204,30 @@ public final class BrokerKeys {
             500,
             1,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds between two looks for what has to be brought to the disk, under ASYNC_FLUSH.");
     public static final ConfigKey<Long> FLUSH_COMMIT_LOG_LEAST_PAGES = number(
-            "flushCommitLogLeastPages", 4, 0, 1 << 18, Use.START, "Pages of 4 KiB; fewer are left for a later look.");
+            "flushCommitLogLeastPages", 4, 0, 1 << 18, Use.LIVE, "Pages of 4 KiB; fewer are left for a later look.");
     public static final ConfigKey<Long> FLUSH_COMMIT_LOG_THOROUGH_INTERVAL = number(
             "flushCommitLogThoroughInterval",
             10_000,
             1,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds after which even fewer pages are brought to the disk.");
     public static final ConfigKey<Long> SYNC_FLUSH_TIMEOUT = number(
             "syncFlushTimeout",
             5_000,
             1,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds after which a producer is told that its message is not on the disk yet.");
     public static final ConfigKey<Long> OS_PAGE_CACHE_BUSY_TIME_OUT_MILLS = number(
             "osPageCacheBusyTimeOutMills",
             1_000,
             1,
             HOUR_MILLIS,
-            Use.START,
+            Use.LIVE,
             "Milliseconds that the disk may keep a message waiting before further ones are refused.");
 
     // MessageStoreConfig: how much one pull gets
@@ -213,35 +236,35 @@ public final class BrokerKeys {
             40,
             0,
             100,
-            Use.START,
+            Use.LIVE,
             "Percent of the machine's memory in which the newest messages are believed to be.");
     public static final ConfigKey<Long> MAX_TRANSFER_BYTES_ON_MESSAGE_IN_MEMORY = number(
             "maxTransferBytesOnMessageInMemory",
             262_144,
             1,
             1 << 28,
-            Use.START,
+            Use.LIVE,
             "Bytes that a pull gets at most of messages in memory.");
     public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_MEMORY = number(
             "maxTransferCountOnMessageInMemory",
             32,
             1,
             QUEUES,
-            Use.START,
+            Use.LIVE,
             "Messages that a pull gets at most when they are in memory.");
     public static final ConfigKey<Long> MAX_TRANSFER_BYTES_ON_MESSAGE_IN_DISK = number(
             "maxTransferBytesOnMessageInDisk",
             65_536,
             1,
             1 << 28,
-            Use.START,
+            Use.LIVE,
             "Bytes that a pull gets at most of messages on the disk.");
     public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_DISK = number(
             "maxTransferCountOnMessageInDisk",
             8,
             1,
             QUEUES,
-            Use.START,
+            Use.LIVE,
             "Messages that a pull gets at most when they are on the disk.");
 
     // MessageStoreConfig: what is deleted
@@ -295,7 +318,7 @@ public final class BrokerKeys {
             Use.START,
             "Entries of an index file; files that have others are built again.");
     public static final ConfigKey<Long> MAX_MSGS_NUM_BATCH =
-            number("maxMsgsNumBatch", 64, 1, 10_000, Use.START, "Messages at most that a query by key finds.");
+            number("maxMsgsNumBatch", 64, 1, 10_000, Use.LIVE, "Messages at most that a query by key finds.");
 
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(

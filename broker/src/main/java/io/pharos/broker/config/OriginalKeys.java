@@ -141,10 +141,10 @@ final class OriginalKeys {
                     enableConsumeQueueExt=false mappedFileSizeConsumeQueueExt=50331648 bitMapLengthConsumeQueueExt=64
                     filterServerNums=0"""),
             new Group(Kind.UNUSED, "Metrics are shown by metricsAddress and metricsPort.", """
-                    metricsExporterType=DISABLE metricsOtelCardinalityLimit=50000 metricsGrpcExporterTarget=
+                    metricsOtelCardinalityLimit=50000 metricsGrpcExporterTarget=
                     metricsGrpcExporterHeader= metricGrpcExporterTimeOutInMills=3000
                     metricGrpcExporterIntervalInMills=60000 metricLoggingExporterIntervalInMills=10000
-                    metricsPromExporterPort=5557 metricsPromExporterHost= metricsLabel=
+                    metricsLabel=
                     metricsExportBatchMaxDataPoints=1000 metricsInDelta=false enableRemotingMetrics=true
                     enableMessageStoreMetrics=true enablePopMetrics=true enableConnectionMetrics=true
                     enableTransactionMetrics=true enableStatsMetrics=true enableRequestMetrics=true

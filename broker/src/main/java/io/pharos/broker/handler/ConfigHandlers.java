@@ -2,6 +2,7 @@ package io.pharos.broker.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
@@ -10,7 +11,9 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Who;
 import io.pharos.server.config.ConfigStore;
+import io.pharos.server.config.ServerKeys;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -48,7 +51,11 @@ public final class ConfigHandlers {
     }
 
     private CompletionStage<Reply> update(UpdateBrokerConfig request, Exchange exchange) {
-        config.update(StandardCharsets.UTF_8.decode(request.body().duplicate()).toString(), Who.of(exchange));
+        // Apache RocketMQ advertises an updated listenPort without rebinding, and container set-ups rely on that.
+        config.update(
+                StandardCharsets.UTF_8.decode(request.body().duplicate()).toString(),
+                Who.of(exchange),
+                Map.of(ServerKeys.LISTEN_PORT.name(), BrokerKeys.ADVERTISED_PORT));
         return announced.get().thenApply(told -> Reply.OK);
     }
 }

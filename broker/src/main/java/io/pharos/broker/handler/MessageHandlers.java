@@ -17,6 +17,7 @@ import io.pharos.store.MessageStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 
 /** Single messages, by key, tag or id. */
 public final class MessageHandlers {
@@ -24,7 +25,7 @@ public final class MessageHandlers {
     private static final int UNIQUE_MOST = 32;
 
     private final MessageStore store;
-    private final int most;
+    private final IntSupplier maxMessages;
 
     /**
      * Creates the handlers.
@@ -32,8 +33,13 @@ public final class MessageHandlers {
      * @param most messages that a query finds
      */
     public MessageHandlers(MessageStore store, int most) {
+        this(store, () -> most);
+    }
+
+    /** The same with a limit that can change at run time. */
+    public MessageHandlers(MessageStore store, IntSupplier maxMessages) {
         this.store = store;
-        this.most = most;
+        this.maxMessages = maxMessages;
     }
 
     /**
@@ -51,7 +57,7 @@ public final class MessageHandlers {
                 request.topic(),
                 request.key(),
                 QueryMessage.TAG.equals(request.indexType()),
-                Math.min(most, request.unique() ? UNIQUE_MOST : request.maxNum()),
+                Math.min(maxMessages.getAsInt(), request.unique() ? UNIQUE_MOST : request.maxNum()),
                 request.beginTimestamp(),
                 request.endTimestamp()));
         ExtFields fields = new QueryMessage.Answer(matches.indexedMillis(), matches.indexedOffset()).toExt();

@@ -21,7 +21,7 @@ public final class PullRules {
     private final BooleanSupplier readable;
     private final Function<String, @Nullable TopicConfig> topics;
     private final PullGroups groups;
-    private final PullSettings settings;
+    private volatile PullSettings settings;
 
     /**
      * Remembers nothing of its own.
@@ -41,6 +41,10 @@ public final class PullRules {
         this.topics = topics;
         this.groups = groups;
         this.settings = settings;
+    }
+
+    void configure(PullSettings next) {
+        settings = next;
     }
 
     /**

@@ -43,7 +43,7 @@ public final class Pulling implements ArrivalListener {
     private final MessageStore store;
     private final PullRules rules;
     private final Progress progress;
-    private final PullSettings settings;
+    private volatile PullSettings settings;
     private final Clock clock;
     private final PullObserver observer;
     private final Executor disk;
@@ -76,6 +76,12 @@ public final class Pulling implements ArrivalListener {
         places = new Places(settings.mostWaiting());
         waiters = new Waiters(places);
         early = new EarlyPulls(places);
+    }
+
+    /** Applies changed settings to later pulls. The limit on long polls stays as it is. */
+    public void configure(PullSettings next) {
+        settings = next;
+        rules.configure(next);
     }
 
     /** Answers pulls that have been held long enough from now on. */

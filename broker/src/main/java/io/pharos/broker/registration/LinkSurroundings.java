@@ -6,6 +6,7 @@ import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.remoting.LogLimiter;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,8 +18,7 @@ import java.util.random.RandomGenerator;
  * @param noise bounds log lines that name servers can cause
  */
 record LinkSurroundings(
-        BrokerIdentity self,
-        RegistrarSettings settings,
+        Supplier<RegistrationProfile> profile,
         Announcer announcer,
         Consumer<SortedMap<String, String>> orderTopics,
         NameServerConnector connector,
@@ -26,4 +26,12 @@ record LinkSurroundings(
         Clock clock,
         Scheduler scheduler,
         RandomGenerator random,
-        LogLimiter noise) {}
+        LogLimiter noise) {
+    BrokerIdentity self() {
+        return profile.get().self();
+    }
+
+    RegistrarSettings settings() {
+        return profile.get().settings();
+    }
+}

@@ -260,7 +260,7 @@ final class NameServerLink {
                 false,
                 body.compressed(),
                 body.crc32(),
-                null,
+                around.profile().get().zone(),
                 body.bytes().duplicate());
     }
 

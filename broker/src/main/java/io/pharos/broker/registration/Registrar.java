@@ -64,6 +64,8 @@ public final class Registrar {
     /** What has changed and is not announced yet. */
     private Due due = Due.NOTHING;
 
+    private volatile RegistrationProfile profile;
+    private Scheduler.@Nullable Cancellation discovering;
     private boolean flushComes;
     private boolean leaving;
 
@@ -86,9 +88,9 @@ public final class Registrar {
         this.settings = settings;
         this.scheduler = tools.scheduler;
         this.announcer = new Announcer(state, tools.clock, settings.size());
+        this.profile = new RegistrationProfile(self, null, settings);
         this.around = new LinkSurroundings(
-                self,
-                settings,
+                () -> profile,
                 announcer,
                 orderTopics,
                 tools.connector,
@@ -125,15 +127,44 @@ public final class Registrar {
 
     /**
      * Begins to register as {@link #start} does, but with a name server at each address that a name has, such as the pods
-     * behind a service.
+     * behind a service. A later call replaces the names.
      *
      * @param names {@code host:port} of each; looked up again every {@link RegistrarSettings#lookup}
      */
     public void startBehind(Collection<String> names) {
-        sought = List.copyOf(names);
-        NameServerDiscovery discovery = new NameServerDiscovery(names, around.lookup(), scheduler, this::nameServers);
+        List<String> wanted = List.copyOf(names);
+        sought = wanted;
+        NameServerDiscovery discovery = new NameServerDiscovery(wanted, around.lookup(), scheduler, found -> {
+            if (wanted.equals(sought)) {
+                nameServers(found);
+            }
+        });
+        if (wanted.isEmpty()) {
+            nameServers(wanted);
+        }
         discovery.look();
-        scheduler.every(settings.lookup(), discovery::look);
+        synchronized (lock) {
+            if (discovering != null) {
+                discovering.cancel();
+            }
+            discovering = scheduler.every(settings.lookup(), discovery::look);
+        }
+    }
+
+    /**
+     * Registers again if the advertised address, the zone or the timing has changed.
+     *
+     * @param zone null for none
+     * @param period between two full registrations
+     * @param timeout for the response to a registration
+     */
+    public void configure(BrokerIdentity self, @Nullable String zone, Duration period, Duration timeout) {
+        RegistrationProfile next = new RegistrationProfile(
+                self, zone, settings.withRhythm(period, settings.heartbeat()).withTimeout(timeout));
+        if (!next.equals(profile)) {
+            profile = next;
+            changed();
+        }
     }
 
     /** Goes over to other name servers: takes leave of those that are not among them, registers with those that are new. */

@@ -33,7 +33,7 @@ public final class Retrying {
     private final Topics topics;
     private final RetryGroups groups;
     private final Writability writability;
-    private final SendSettings settings;
+    private volatile SendSettings settings;
     private final SendObserver observer;
     private final HostShares newTopics;
 
@@ -57,6 +57,10 @@ public final class Retrying {
         this.settings = settings;
         this.observer = observer;
         this.newTopics = newTopics;
+    }
+
+    void configure(SendSettings next) {
+        settings = next;
     }
 
     /** Whether a message to a retry topic needs one that is not there: to create it waits for the disk. */
@@ -130,7 +134,7 @@ public final class Retrying {
                                     ResponseCode.FLUSH_DISK_TIMEOUT,
                                     "the disk did not have the message in time; it may come twice, send it back again");
                         }
-                        observer.sentBack(request.group(), record.topic(), dead);
+                        observer.sentBack(request.group(), originalTopic(record.topic(), record.properties()), dead);
                         return Reply.OK;
                     });
         } catch (StoreRefused refused) {
@@ -183,7 +187,16 @@ public final class Retrying {
 
     /** Tells of such a message once it is stored in a topic. */
     void stored(SendMessage request, String topic) {
-        observer.sentBack(groupOf(request), request.topic(), topic.startsWith(Names.DEAD_LETTERS));
+        observer.sentBack(
+                groupOf(request),
+                originalTopic(request.topic(), request.properties()),
+                topic.startsWith(Names.DEAD_LETTERS));
+    }
+
+    /** The topic that a retried message was first sent to. */
+    private String originalTopic(String topic, String properties) {
+        String original = MessageProperties.get(properties, MessageProperties.RETRY_TOPIC);
+        return original != null && topics.find(original) != null ? original : topic;
     }
 
     private static String undelayed(String properties) {

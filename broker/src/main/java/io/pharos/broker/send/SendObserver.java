@@ -10,6 +10,9 @@ public interface SendObserver {
      */
     void stored(String topic, int queueId, int messages, int bytes);
 
+    /** Follows {@link #stored}, with the properties of the request and the size of the whole records. */
+    default void appended(String topic, String properties, int messages, int recordBytes) {}
+
     /**
      * A consumer sent a message back.
      *

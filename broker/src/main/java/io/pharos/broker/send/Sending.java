@@ -40,8 +40,8 @@ public final class Sending {
     private final Topics topics;
     private final Writability writability;
     private final Retrying retrying;
-    private final SendSettings settings;
-    private final StoredProperties properties;
+    private volatile SendSettings settings;
+    private volatile StoredProperties properties;
     private final UniqueKeys keys;
     private final IntSupplier maxMessageBytes;
     private final SendObserver observer;
@@ -86,6 +86,13 @@ public final class Sending {
         return topic.startsWith(Names.RETRY)
                 ? retrying.mustCreateFor(request)
                 : topics.find(topic) == null && topics.mayCreate(request.defaultTopic());
+    }
+
+    /** Applies changed settings to later sends and send-backs. */
+    public void configure(SendSettings next) {
+        settings = next;
+        properties = new StoredProperties(next);
+        retrying.configure(next);
     }
 
     /** The broker as message ids say it. */
@@ -149,12 +156,8 @@ public final class Sending {
         int stored = message.queueId();
         String name = message.topic();
         try {
-            CompletionStage<Reply> answer = answer(
-                    store.append(settings.waiting().enter(message), wait),
-                    name,
-                    stored,
-                    transactionId,
-                    request.body().remaining());
+            CompletionStage<Reply> answer =
+                    answer(store.append(settings.waiting().enter(message), wait), name, stored, transactionId, request);
             return isBack
                     ? answer.thenApply(reply -> {
                         retrying.stored(request, name);
@@ -203,28 +206,29 @@ public final class Sending {
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         try {
-            return answer(
-                    store.appendAll(messages, wait),
-                    request.topic(),
-                    queue,
-                    null,
-                    request.body().remaining());
+            return answer(store.appendAll(messages, wait), request.topic(), queue, null, request);
         } catch (StoreRefused refused) {
             return CompletableFuture.failedFuture(StoreAnswers.of(refused));
         }
     }
 
     private CompletionStage<Reply> answer(
-            CompletableFuture<Appended> future, String topic, int queue, @Nullable String transactionId, int bytes) {
+            CompletableFuture<Appended> future,
+            String topic,
+            int queue,
+            @Nullable String transactionId,
+            SendMessage request) {
         if (future.isDone() && !future.isCompletedExceptionally()) {
-            return CompletableFuture.completedFuture(stored(future.join(), topic, queue, transactionId, bytes));
+            return CompletableFuture.completedFuture(stored(future.join(), topic, queue, transactionId, request));
         }
         return future.handle((appended, failure) ->
-                stored(StoreAnswers.outcome(appended, failure), topic, queue, transactionId, bytes));
+                stored(StoreAnswers.outcome(appended, failure), topic, queue, transactionId, request));
     }
 
-    private Reply stored(Appended appended, String topic, int queue, @Nullable String transactionId, int bytes) {
-        observer.stored(topic, queue, appended.count(), bytes);
+    private Reply stored(
+            Appended appended, String topic, int queue, @Nullable String transactionId, SendMessage request) {
+        observer.stored(topic, queue, appended.count(), request.body().remaining());
+        observer.appended(topic, request.properties(), appended.count(), appended.bytes());
         String id = MessageId.text(settings.host(), appended.physicalOffset(0));
         if (appended.count() > 1) {
             StringBuilder ids = new StringBuilder(id);

@@ -5,9 +5,11 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.offset.Rates;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.send.SendObserver;
+import io.pharos.broker.stats.internal.IncomingMessages;
 import io.pharos.protocol.broker.BrokerStats;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +36,8 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     private final Map<String, Traffic> topics = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Traffic> groups = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Meter> sentBack = new ConcurrentHashMap<>();
-    private final Map<String, LongAdder> dead = new ConcurrentHashMap<>();
+    private final Map<TopicGroup, LongAdder> dead = new ConcurrentHashMap<>();
+    private final IncomingMessages incoming = new IncomingMessages();
     private final Meter brokerPut = new Meter();
     private final Meter brokerGet = new Meter();
     private final Throughput throughput = new Throughput(ZoneId.systemDefault());
@@ -122,6 +125,16 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     }
 
     @Override
+    public void appended(String topic, String properties, int messages, int recordBytes) {
+        incoming.add(topic, properties, messages, recordBytes);
+    }
+
+    /** Stored messages by topic and type. */
+    public IncomingMessages incoming() {
+        return incoming;
+    }
+
+    @Override
     public void given(String group, String topic, int queueId, int messages, int bytes) {
         Traffic traffic =
                 names.isGroup.test(group) ? counters(groups, new TopicGroup(topic, group), Traffic::new) : null;
@@ -162,7 +175,9 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
             meter.add(1);
         }
         if (isDead) {
-            dead.computeIfAbsent(group, name -> new LongAdder()).increment();
+            // Beyond the limit on counters, dead letters still count for their group.
+            dead.computeIfAbsent(new TopicGroup(meter == null ? "" : topic, group), name -> new LongAdder())
+                    .increment();
         }
     }
 
@@ -190,7 +205,14 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
 
     /** Messages of a group that became dead letters since the start. */
     public void eachDead(BiConsumer<String, Long> totals) {
-        dead.forEach((group, count) -> totals.accept(group, count.sum()));
+        Map<String, Long> byGroup = new HashMap<>();
+        dead.forEach((key, count) -> byGroup.merge(key.group, count.sum(), Long::sum));
+        byGroup.forEach(totals);
+    }
+
+    /** Dead letters by original topic and group. Their bytes are not counted. */
+    public void eachDeadByTopic(Totals totals) {
+        dead.forEach((key, count) -> totals.of(key.topic, key.group, count.sum(), 0));
     }
 
     @Override
@@ -208,6 +230,8 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     /** Forgets a topic that was deleted. */
     public void forgetTopic(String topic) {
         topics.remove(topic);
+        incoming.remove(topic);
+        dead.keySet().removeIf(key -> key.topic.equals(topic));
         groups.keySet().removeIf(key -> key.topic.equals(topic));
         sentBack.keySet().removeIf(key -> key.topic.equals(topic));
     }
@@ -216,7 +240,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     public void forgetGroup(String group) {
         groups.keySet().removeIf(key -> key.group.equals(group));
         sentBack.keySet().removeIf(key -> key.group.equals(group));
-        dead.remove(group);
+        dead.keySet().removeIf(key -> key.group.equals(group));
     }
 
     /**

@@ -37,6 +37,7 @@ class BrokerConfigTest {
                 .containsExactlyElementsOf("""
                         accessMessageInMemoryMaxRatio=40
                         aclEnable=false
+                        advertisedPort=0
                         authenticationEnabled=false
                         authorizationEnabled=false
                         autoCreateSubscriptionGroup=true
@@ -103,7 +104,9 @@ class BrokerConfigTest {
                         messageDelayLevel=1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h
                         messageIndexEnable=true
                         metricsAddress=127.0.0.1
+                        metricsExporterType=DISABLE
                         metricsPort=20911
+                        metricsPromExporterPort=5557
                         msgTraceTopicName=RMQ_SYS_TRACE_TOPIC
                         operatorAllow=127.0.0.0/8;::1
                         operatorSigned=false

@@ -94,9 +94,20 @@ class ConfigHandlersTest {
     }
 
     @Test
-    void anUpdateIsAppliedWholeOrNotAtAll() {
+    void aFaultyEntryDoesNotAffectTheOthers() {
+        Reply response = update("brokerPermission=4\ndeleteWhen=25\nunknown=1\nbrokerName=a");
+
+        assertThat(response.code()).isEqualTo(1);
+        assertThat(response.remark())
+                .contains("applied only to [brokerPermission]", "key deleteWhen", "[unknown]")
+                .doesNotContain("brokerName");
+        assertThat(changes).extracting(LiveSettings::brokerPermission).containsExactly(4);
+    }
+
+    @Test
+    void rejectsFaultyEntriesByName() {
         refused(
-                "brokerPermission=4\nfileReservedTimes=1",
+                "fileReservedTimes=1",
                 1,
                 "config update refused, nothing changed: unknown key [fileReservedTimes], did you mean fileReservedTime?");
         refused(
@@ -105,14 +116,14 @@ class ConfigHandlersTest {
                 "config update refused, nothing changed: key brokerPermission value [9]: it must be a whole number from"
                         + " 0 to 7");
         refused(
-                "brokerPermission=4\nflushDiskType=SYNC_FLUSH",
+                "flushDiskType=SYNC_FLUSH",
                 1,
                 "config update refused, nothing changed: key flushDiskType cannot change at run time, set it in the file"
                         + " and restart");
         refused(
-                "brokerPermission=4\ndeleteWhen=25",
+                "deleteWhen=25",
                 1,
-                "config update refused, nothing changed: [25] is no hour; write hours from 00 to 23 with ; between them,"
+                "config update refused, nothing changed: key deleteWhen: [25] is no hour; write hours from 00 to 23 with ; between them,"
                         + " e.g. 04 or 04;16");
         refused("brokerConfigPath=/x", 16, "Can not update config in black list. Keys: brokerConfigPath");
         refused("storePathRootDir=/x", 16, "Can not update config in black list. Keys: storePathRootDir");

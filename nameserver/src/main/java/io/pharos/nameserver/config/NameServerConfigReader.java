@@ -48,6 +48,12 @@ public final class NameServerConfigReader {
         return this;
     }
 
+    /** Adds warnings to those that are logged at startup. */
+    public NameServerConfigReader remarks(List<String> remarks) {
+        remarks.forEach(settings::remark);
+        return this;
+    }
+
     /** Takes settings by key name that win over all others. */
     public NameServerConfigReader flags(Map<String, String> flags) {
         settings.flags(flags);

@@ -79,7 +79,7 @@ class ConfigStoreTest {
     }
 
     @Test
-    void oneBadEntryRefusesTheWholeUpdateByName() throws Exception {
+    void namesFaultyEntriesAndAppliesTheOthers() throws Exception {
         ConfigStore<LiveSettings> store = open();
 
         assertThatThrownBy(() -> store.update(
@@ -94,8 +94,9 @@ class ConfigStoreTest {
                             .contains("scanNotActiveBrokerInterval", "no effect")
                             .contains("orderMesageEnable", "did you mean orderMessageEnable?");
                 });
-        assertThat(store.live().orderMessageEnable()).isFalse();
-        assertThat(folder.resolve("data")).doesNotExist();
+        assertThat(store.live().orderMessageEnable()).isTrue();
+        assertThat(store.live().waitSecondsForService()).isEqualTo(50);
+        assertThat(open().live()).isEqualTo(store.live());
     }
 
     @Test

@@ -91,14 +91,14 @@ class NameServerConfigTest {
     void everyBadValueIsListedInOneMessage() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("ns.properties"),
-                "listenPort=70000\nneedWaitForService=ja\nclusterTest=true\nenableControllerInNamesrv=true\n");
+                "listenPort=70000\nclientSigned=ja\nclusterTest=true\nenableControllerInNamesrv=true\n");
 
         assertThatThrownBy(() -> NameServerConfig.reader().file(file).build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContainingAll(
                         "listenPort=[70000]",
                         "a whole number from 0 to 65535",
-                        "needWaitForService=[ja]",
+                        "clientSigned=[ja]",
                         "true or false",
                         "cluster-test mode is not supported",
                         "controller is not supported")
@@ -223,7 +223,7 @@ class NameServerConfigTest {
         assertThat(config.get(ServerKeys.TLS_ENABLE)).isTrue();
         assertThat(config.get(ServerKeys.TLS_CLIENT_KEY)).isEqualTo("/key");
         assertThat(config.printed()).contains("tls.enable=true\n", "useTLS=true\n");
-        assertThat(config.remarks()).isEmpty();
+        assertThat(config.remarks()).containsExactly("key [tls.enable] has no effect in file " + tls);
     }
 
     private static boolean outgoingTls(Map<String, String> systemProperties) throws InvalidConfig {

@@ -77,7 +77,7 @@ class ConfigHandlersTest {
     void anAbsurdValueIsRefusedWithItsKeyAndRange() {
         for (String value : new String[] {"-1", "86401", "soon", "", "9".repeat(40)}) {
             refused(
-                    "orderMessageEnable=true\nwaitSecondsForService=" + value,
+                    "waitSecondsForService=" + value,
                     1,
                     "config update refused, nothing changed: key waitSecondsForService value [" + value
                             + "]: it must be a whole number from 0 to 86400");

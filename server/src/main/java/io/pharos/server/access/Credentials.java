@@ -1,13 +1,14 @@
 package io.pharos.server.access;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -59,22 +60,62 @@ public final class Credentials {
      * @throws IllegalArgumentException that says what is wrong, and shows no secret
      */
     public static Credentials parse(byte[] text) {
-        Map<String, Entry> entries = new LinkedHashMap<>();
         try {
-            Json.read(WHAT, ByteBuffer.wrap(text), json -> {
-                Json.object(WHAT, json, (name, value) -> {
-                    if (!name.equals("credentials") || value.currentToken() != JsonToken.START_ARRAY) {
-                        throw new RequestFailed(OURS, "its one member must be the array credentials");
-                    }
-                    while (value.nextToken() != JsonToken.END_ARRAY) {
-                        add(entry(value, entries.size() + 1), entries);
-                    }
-                });
-                return entries;
-            });
+            return Json.readStart(WHAT, text, Credentials::readWithLineNumbers);
         } catch (RequestFailed unreadable) {
-            // What the JSON library says quotes what it stumbled over, which may be a secret.
-            throw new IllegalArgumentException(unreadable.code() == OURS ? unreadable.remark() : NO_JSON);
+            if (unreadable.code() == OURS) {
+                throw new IllegalArgumentException(unreadable.remark());
+            }
+            long line = 1
+                    + new String(text, StandardCharsets.UTF_8)
+                            .lines()
+                            .takeWhile(String::isBlank)
+                            .count();
+            throw new IllegalArgumentException("line " + line + ": the file must start with {; " + NO_JSON);
+        }
+    }
+
+    private static Credentials readWithLineNumbers(JsonParser json) throws IOException {
+        String problem;
+        try {
+            return read(json);
+        } catch (JsonProcessingException syntax) {
+            problem = describe(syntax) + "; " + NO_JSON;
+        } catch (RequestFailed invalid) {
+            problem = invalid.code() == OURS ? invalid.remark() : "an object in { } is expected; " + NO_JSON;
+        }
+        throw new RequestFailed(OURS, "line " + json.currentLocation().getLineNr() + ": " + problem);
+    }
+
+    /** The parser's own message is never shown, because it quotes the input, which may be a secret. */
+    private static String describe(JsonProcessingException syntax) {
+        String message = String.valueOf(syntax.getOriginalMessage());
+        if (message.contains("end-of-input")) {
+            return "the file ends before a closing quote or bracket";
+        }
+        if (message.startsWith("Unexpected character ('}'") || message.startsWith("Unexpected character (']'")) {
+            return "trailing comma or missing value before the closing bracket";
+        }
+        if (message.startsWith("Unexpected character ('/'") || message.startsWith("Unexpected character ('#'")) {
+            return "comments are not allowed";
+        }
+        return message.contains("expecting comma")
+                ? "missing comma"
+                : "syntax error, check quotes, colons and brackets";
+    }
+
+    private static Credentials read(JsonParser json) throws IOException {
+        Map<String, Entry> entries = new LinkedHashMap<>();
+        Json.object(WHAT, json, (name, value) -> {
+            if (!name.equals("credentials") || value.currentToken() != JsonToken.START_ARRAY) {
+                throw new RequestFailed(OURS, "its one member must be the array credentials");
+            }
+            while (value.nextToken() != JsonToken.END_ARRAY) {
+                add(entry(value, entries.size() + 1), entries);
+            }
+        });
+        if (json.nextToken() != null) {
+            throw new RequestFailed(OURS, "unexpected text after the closing }");
         }
         return new Credentials(entries);
     }

@@ -1,5 +1,6 @@
 package io.pharos.server.access;
 
+import io.pharos.server.internal.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,9 +93,7 @@ public final class CredentialsFile {
                 throw new IOException(
                         "credentialsFile " + file + " refused: it is longer than " + MAX_BYTES + " bytes");
             }
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .strip()
-                    .getBytes(StandardCharsets.UTF_8);
+            return TextFiles.read(file).stripTrailing().getBytes(StandardCharsets.UTF_8);
         } catch (NoSuchFileException missing) {
             throw new IOException("credentialsFile " + file + " is not there", missing);
         }

@@ -1,9 +1,11 @@
 package io.pharos.server.config;
 
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The declaration of one key: what it is called, what it may be and what it does. Immutable; equality is identity.
@@ -123,6 +125,32 @@ public final class ConfigKey<T> {
             throw new IllegalArgumentException("it must be " + range());
         }
         return type.cast(trimmed);
+    }
+
+    boolean isText() {
+        return type == String.class && values.choices().isEmpty();
+    }
+
+    boolean isPath() {
+        return values.form() == Form.PATH;
+    }
+
+    /** The nearest bound for a number out of range, or the choice that differs only in case; otherwise null. */
+    @Nullable
+    String nearestValid(String text) {
+        if (type == Boolean.class) {
+            return "false"; // Apache RocketMQ reads anything but "true" as false.
+        }
+        if (type == Long.class && text.matches("[-+]?[0-9]+")) {
+            return new BigInteger(text)
+                    .max(BigInteger.valueOf(values.min()))
+                    .min(BigInteger.valueOf(values.max()))
+                    .toString();
+        }
+        return values.choices().stream()
+                .filter(text::equalsIgnoreCase)
+                .findFirst()
+                .orElse(null);
     }
 
     T cast(Object value) {

@@ -11,7 +11,6 @@ import io.pharos.server.access.Who;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The configuration in force, and the one door through which it changes while the server runs.
  *
- * <p>An update is all or nothing: every key must be on the allow-list ({@link ConfigKey.Use#LIVE}) and every value in
- * its range. It is on disk before it is in force: changed keys alone are kept in {@code live.gen-<n>} in the data
+ * <p>An update applies each entry whose key is {@link ConfigKey.Use#LIVE} and whose value is valid, and reports the
+ * others. It is on disk before it is in force: changed keys alone are kept in {@code live.gen-<n>} in the data
  * folder and win over the operator's file at the next start; that file is never touched. Thread-safe; updates exclude
  * each other and block on the disk.
  *
@@ -97,6 +96,15 @@ public final class ConfigStore<L> {
             SettingsReader.properties(text)
                     .forEach((name, value) -> restore(base.catalog().find(name), name, value, overlay));
         });
+        overlay.forEach((key, value) -> {
+            if (!value.equals(base.get(key))) {
+                LOG.warn(
+                        "an earlier run-time update overrides the configuration key=[{}] value=[{}] configured=[{}]",
+                        key,
+                        value,
+                        base.get(key));
+            }
+        });
         return new ConfigStore<>(file, loaded.problems(), base, overlay, view, noise);
     }
 
@@ -134,9 +142,14 @@ public final class ConfigStore<L> {
      *
      * @param properties {@code key=value} lines
      * @param who changes it, for the audit line
-     * @throws RequestFailed says which keys were refused and why; then nothing has changed, unless it says that it has
+     * @throws RequestFailed says which keys were refused and why; and which were applied
      */
     public void update(String properties, Who who) {
+        update(properties, who, Map.of());
+    }
+
+    /** Like {@link #update(String, Who)}, with names that stand for another key at run time. */
+    public void update(String properties, Who who, Map<String, ConfigKey<?>> aliases) {
         String peer = who.peer();
         Map<String, String> entries;
         try {
@@ -145,29 +158,44 @@ public final class ConfigStore<L> {
             throw refused(peer, ResponseCode.SYSTEM_ERROR, "string2Properties error");
         }
         refuseBlackListed(entries, peer);
-        Map<ConfigKey<?>, Object> changes = check(entries, peer);
-        synchronized (updating) {
-            Map<ConfigKey<?>, Object> changed = new HashMap<>(overlay);
-            changed.putAll(changes);
-            if (changed.equals(overlay)) {
-                if (unfinished) {
-                    tell(state.live());
-                }
-                return;
+        aliases.forEach((alias, key) -> {
+            String value = entries.remove(alias);
+            if (value != null) {
+                refuseBlackListed(Map.of(key.name(), value), peer);
+                entries.putIfAbsent(key.name(), value);
             }
-            State<L> before = state;
-            State<L> after = next(before, changes, peer);
-            store(changed, peer);
-            changes.forEach((key, value) -> Audit.changed(
-                    "config updated",
-                    key.name(),
-                    who,
-                    String.valueOf(before.settings().get(key)),
-                    String.valueOf(value)));
-            overlay.putAll(changes);
-            state = after;
-            tell(after.live());
+        });
+        synchronized (updating) {
+            ConfigUpdate update = new ConfigUpdate(entries, state.settings(), view);
+            apply(update.accepted(), who);
+            String failure = update.failure();
+            if (failure != null) {
+                throw refused(peer, ResponseCode.SYSTEM_ERROR, failure);
+            }
         }
+    }
+
+    private void apply(Map<ConfigKey<?>, Object> changes, Who who) {
+        Map<ConfigKey<?>, Object> changed = new HashMap<>(overlay);
+        changed.putAll(changes);
+        if (changed.equals(overlay)) {
+            if (unfinished) {
+                tell(state.live());
+            }
+            return;
+        }
+        State<L> before = state;
+        State<L> after = State.of(before.settings().with(changes), view, before.updates() + 1);
+        store(changed, who.peer());
+        changes.forEach((key, value) -> Audit.changed(
+                "config updated",
+                key.name(),
+                who,
+                String.valueOf(before.settings().get(key)),
+                String.valueOf(value)));
+        overlay.putAll(changes);
+        state = after;
+        tell(after.live());
     }
 
     private void tell(L live) {
@@ -188,19 +216,6 @@ public final class ConfigStore<L> {
                     ResponseCode.SYSTEM_ERROR,
                     "config update stored and in force, but not all that follows from it was done; send it again: "
                             + reason);
-        }
-    }
-
-    /** What would hold after a change. Values that are good each by itself may not be so together, or not mean anything. */
-    private State<L> next(State<L> before, Map<ConfigKey<?>, Object> changes, String peer) {
-        try {
-            return State.of(before.settings().with(changes), view, before.updates() + 1);
-        } catch (IllegalArgumentException meaningless) {
-            throw refused(
-                    peer,
-                    ResponseCode.SYSTEM_ERROR,
-                    "config update refused, nothing changed: "
-                            + Quoted.bounded(String.valueOf(meaningless.getMessage())));
         }
     }
 
@@ -232,44 +247,6 @@ public final class ConfigStore<L> {
     private boolean isPlace(String name) {
         ConfigKey<?> key = catalog.find(name);
         return key != null && key.use() == ConfigKey.Use.PLACE;
-    }
-
-    private Map<ConfigKey<?>, Object> check(Map<String, String> entries, String peer) {
-        Map<ConfigKey<?>, Object> changes = new HashMap<>();
-        List<String> problems = new ArrayList<>();
-        entries.forEach((name, value) -> {
-            ConfigKey<?> key = catalog.find(name);
-            if (key == null) {
-                problems.add(catalog.unknown(name, ""));
-            } else if (key.use() != ConfigKey.Use.LIVE) {
-                problems.add("key " + name + " cannot change at run time"
-                        + (key.use() == ConfigKey.Use.START
-                                ? ", set it in the file and restart"
-                                : ", it has no effect"));
-            } else {
-                parse(key, value, changes, problems);
-            }
-        });
-        if (!problems.isEmpty()) {
-            throw refused(
-                    peer, ResponseCode.SYSTEM_ERROR, "config update refused, nothing changed: " + bounded(problems));
-        }
-        return changes;
-    }
-
-    private static void parse(
-            ConfigKey<?> key, String value, Map<ConfigKey<?>, Object> changes, List<String> problems) {
-        try {
-            changes.put(key, key.parse(value));
-        } catch (IllegalArgumentException refused) {
-            problems.add("key " + key + " value [" + Quoted.bounded(value) + "]: " + refused.getMessage());
-        }
-    }
-
-    private static String bounded(List<String> problems) {
-        int shown = Math.min(problems.size(), 10);
-        String text = String.join("; ", problems.subList(0, shown));
-        return shown < problems.size() ? text + "; and " + (problems.size() - shown) + " more" : text;
     }
 
     private RequestFailed refused(String peer, int code, String remark) {

@@ -2,9 +2,9 @@ package io.pharos.server.config;
 
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.server.internal.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Collects the settings of a server from several sources, the later one winning. Problems are collected and told together.
@@ -66,12 +67,18 @@ public final class SettingsReader {
             ConfigKey<?> key = catalog.find(SYSTEM_PROPERTIES.getOrDefault(name, name));
             if (key != null && (SYSTEM_PROPERTIES.containsKey(name) || name.startsWith("tls."))) {
                 set(key, value, "system property " + name);
+            } else if (Stream.of("rocketmq.", "com.rocketmq.", "tls.").anyMatch(name::startsWith)) {
+                remark("system property " + Quoted.bounded(name) + " has no effect");
             }
         });
     }
 
     /** Takes what the original's scripts and all of its servers take from the environment. */
     public void environment(Map<String, String> variables) {
+        if (!variables.getOrDefault("ROCKETMQ_SERIALIZE_TYPE", "JSON").equals("JSON")) {
+            remark(
+                    "environment variable ROCKETMQ_SERIALIZE_TYPE has no effect: both header formats are read, JSON is written");
+        }
         String rocketmqHome = variables.get("ROCKETMQ_HOME");
         if (rocketmqHome != null && !isSet(ServerKeys.ROCKETMQ_HOME)) {
             set(ServerKeys.ROCKETMQ_HOME, rocketmqHome, "environment");
@@ -86,14 +93,29 @@ public final class SettingsReader {
     public void file(Path file, ConfigKey<String> itself) {
         Map<String, String> entries;
         try {
-            entries = properties(Files.readString(file, StandardCharsets.UTF_8));
-        } catch (IOException | IllegalArgumentException failure) {
+            entries = properties(TextFiles.read(file));
+        } catch (IllegalArgumentException malformed) {
+            problem(
+                    "cannot read file " + file
+                            + " (a backslash followed by u starts a Unicode escape, so double it); give the path of a readable properties file");
+            return;
+        } catch (IOException failure) {
             problem("cannot read file " + file + " (" + failure.getClass().getSimpleName()
                     + "); give the path of a readable properties file");
             return;
         }
         set(itself, file.toAbsolutePath().toString(), "flag");
-        entries.forEach((name, value) -> entry(name, value, "file " + file.getFileName()));
+        entries.forEach((name, value) -> fileEntry(name, value, "file " + file.getFileName()));
+    }
+
+    private void fileEntry(String name, String written, String source) {
+        ConfigKey<?> key = name.equals(USE_TLS) ? ServerKeys.TLS_ENABLE : catalog.find(name);
+        String value = key == null
+                ? written
+                : FileValues.repair(key, written, warning -> remark("key " + name + " in " + source + ": " + warning));
+        if (value != null) {
+            entry(name, value, source);
+        }
     }
 
     /** Takes settings by key name that win over all others. */
@@ -258,10 +280,12 @@ public final class SettingsReader {
             return;
         }
         try {
-            properties(Files.readString(file, StandardCharsets.UTF_8)).forEach((name, value) -> {
+            properties(TextFiles.read(file)).forEach((name, value) -> {
                 ConfigKey<?> key = catalog.find(name);
                 if (key != null && name.startsWith("tls.") && !NOT_IN_TLS_FILE.contains(key)) {
-                    set(key, value, "file " + file);
+                    fileEntry(name, value, "file " + file);
+                } else {
+                    remark("key [" + Quoted.bounded(name) + "] has no effect in file " + file);
                 }
             });
         } catch (IOException | IllegalArgumentException failure) {

@@ -118,6 +118,23 @@ class CredentialsTest {
         assertThat(credentials.current().find("others")).isNotNull();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', textBlock = """
+            {"accessKey": "a", "secretKey": "hush",}  # trailing comma
+            {"accessKey": "a", "secretKey": "hush"},  # trailing comma
+            {"accessKey": "a" "secretKey": "hush"}    # missing comma
+            {"accessKey": "a", "secretKey": hush}     # syntax error
+            {"accessKey": "a", "secret": "hush"}      # credential 1 has the unknown member [secret]
+            {"accessKey": "a"}                        # credential 1 has no secretKey
+            """)
+    void errorsNameTheLineAndTheFault(String entry, String fault) throws IOException {
+        Path file = file("\n{\"credentials\": [\n" + entry + "]\n}\n", "rw-------");
+
+        assertThatThrownBy(() -> CredentialsFile.open(file))
+                .hasMessageContaining("line 3: " + fault)
+                .hasMessageNotContaining("hush");
+    }
+
     private Path file(String text, String granted) throws IOException {
         Path file = folder.resolve("credentials.json");
         Files.writeString(file, text);

@@ -79,7 +79,7 @@ class ConfigStoreTest {
 
         assertThatThrownBy(() -> store.update("least=11", OPERATOR))
                 .isInstanceOf(RequestFailed.class)
-                .hasMessageContaining("config update refused, nothing changed: least is above most");
+                .hasMessageContaining("config update refused, nothing changed: key least: least is above most");
         assertThat(store.live()).isEqualTo(new Bounds(1, 10));
         assertThat(open().live()).isEqualTo(new Bounds(1, 10));
     }

@@ -1,0 +1,106 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files and command lines that work with Apache RocketMQ. */
+class ConfigSourcesTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            diskMaxUsedSpaceRatio=99            | diskMaxUsedSpaceRatio=95            | using 95
+            fileReservedTime=48 # two days      | fileReservedTime=48                 | a line of its own
+            cleanFileForciblyEnable=no          | cleanFileForciblyEnable=false       | using false
+            fileReservedTime=48h                | fileReservedTime=72                 | using the default, 72
+            flushDiskType=SYNC_FLUSH # safe     | flushDiskType=SYNC_FLUSH            | a line of its own
+            flushDiskType=sync_flush            | flushDiskType=SYNC_FLUSH            | using SYNC_FLUSH
+            deleteWhen=05 # at night            | deleteWhen=05                       | a line of its own
+            deleteWhen=05;24;                   | deleteWhen=05                       | [24]
+            brokerClusterName=Orders  # checked | brokerClusterName=Orders  # checked | a line of its own
+            """)
+    void aFaultyValueGivesAWarningThatNamesItsKey(String line, String used, String warning) throws IOException {
+        assertThat(run("broker", "-p", "-c", file(line, "UTF-8"))).isZero();
+
+        assertThat(out.toString().lines()).contains(used);
+        assertThat(err.toString()).contains("warning: key " + line.substring(0, line.indexOf('=')), warning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clientSigned=yes", "tls.server.mode=enforce", "aclEnable=true # on", "listenPort=99999"})
+    void securitySettingsAndPortsAreNeverGuessed(String line) throws IOException {
+        assertThat(run("broker", "-p", "-c", file(line, "UTF-8"))).isEqualTo(ServerRun.FAILED);
+        assertThat(err.toString()).contains(line.substring(0, line.indexOf('=')));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker,GBK", "nameserver,GBK", "broker,UTF-8", "broker,UTF-16LE", "nameserver,UTF-16BE"})
+    void readsOtherEncodingsAndByteOrderMarks(String server, String charset) throws IOException {
+        String text = (charset.equals("GBK") ? "" : "\uFEFF") + "listenPort=1234\r\n# 订单\r\n";
+
+        assertThat(run(server, "-p", "-c", file(text, charset))).isZero();
+        assertThat(out.toString().lines()).contains("listenPort=1234");
+    }
+
+    @Test
+    void ignoresTrailingSettingsWithAWarningButRejectsOtherWords() {
+        assertThat(run("broker", "-m", "autoCreateTopicEnable=false")).isZero();
+        assertThat(out.toString()).contains("autoCreateTopicEnable=true");
+        assertThat(err.toString()).contains("argument autoCreateTopicEnable is ignored", "--set");
+
+        assertThat(run("broker", "-p", "broker.conf")).isEqualTo(ServerRun.BAD_OPTION);
+    }
+
+    @Test
+    void systemPropertiesApplyOrAreNamed() throws Exception {
+        BrokerConfig config = BrokerConfig.reader()
+                .systemProperties(Map.of("rocketmq.broker.diskSpaceWarningLevelRatio", "0.98", "rocketmq.other", "x"))
+                .environment(Map.of("ROCKETMQ_ZONE", "east"))
+                .file(Path.of(file("diskSpaceWarningLevelRatio=90", "UTF-8")))
+                .build();
+
+        assertThat(config.printed()).contains("diskSpaceWarningLevelRatio=98", "zoneName=east");
+        assertThat(config.remarks()).contains("system property rocketmq.other has no effect");
+    }
+
+    @Test
+    void standaloneSharesAccessKeysButNotPorts() throws Exception {
+        StandaloneConfig configs = new StandaloneConfig(
+                Path.of(file("brokerName=x\nlistenPort=1234\noperatorAllow=*\nnamesrvAddr=other:1", "UTF-8")),
+                Map.of("bindAddress", "0.0.0.0", "brokerName", "y", "nameserver.orderMessageEnable", "true"),
+                folder);
+
+        BrokerConfig broker = configs.broker("127.0.0.1:9876");
+
+        assertThat(configs.nameServer(broker).printed().lines())
+                .contains("bindAddress=0.0.0.0", "operatorAllow=*", "listenPort=9876", "orderMessageEnable=true");
+        assertThat(broker.printed().lines()).contains("brokerName=y", "listenPort=1234", "namesrvAddr=127.0.0.1:9876");
+        assertThat(broker.remarks()).singleElement().asString().contains("namesrvAddr is ignored");
+    }
+
+    private String file(String text, String charset) throws IOException {
+        return Files.writeString(folder.resolve("server.conf"), text, Charset.forName(charset))
+                .toString();
+    }
+
+    private int run(String... arguments) {
+        return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+    }
+}
