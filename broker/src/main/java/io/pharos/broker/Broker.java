@@ -144,7 +144,7 @@ public final class Broker implements AutoCloseable {
             ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise) {
         RequestTable.Builder table = BrokerRequestTable.of(
                 new BrokerRequestTable.Subjects(
-                        files, messaging, clients, statistics, config.identity(), nameServers::announced),
+                        permission, files, messaging, clients, statistics, config.identity(), nameServers::announced),
                 threads,
                 noise);
         new ConfigHandlers(settings, nameServers::announced).enter(table, threads.admin());

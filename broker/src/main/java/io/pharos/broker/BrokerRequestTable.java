@@ -46,6 +46,7 @@ final class BrokerRequestTable {
      * @param announced completes when the name servers know of all changes so far
      */
     record Subjects(
+            ServicePermission permission,
             BrokerFiles files,
             Messaging messaging,
             ClientSetup clients,
@@ -115,6 +116,8 @@ final class BrokerRequestTable {
                 .enter(table, threads.admin());
         RuntimeInfo runtime = new RuntimeInfo(
                 subjects.statistics(), files.store(), threads.admin(), files.delayed()::offsets, threads.clock());
-        new RuntimeHandlers(runtime).enter(table, threads.admin());
+        DrainHandlers drain = new DrainHandlers(subjects.permission(), files.delayed());
+        drain.enter(table);
+        new RuntimeHandlers(runtime, drain::stats).enter(table, threads.admin());
     }
 }

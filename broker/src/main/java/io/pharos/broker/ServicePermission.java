@@ -31,6 +31,11 @@ final class ServicePermission {
         return clock.monotonicNanos() - current.enforcedFromNanos >= 0 ? current.now : current.now | current.before;
     }
 
+    /** The time until the announced permission is enforced. */
+    Duration graceLeft() {
+        return Duration.ofNanos(Math.max(0, state.enforcedFromNanos - clock.monotonicNanos()));
+    }
+
     boolean isReadable() {
         return (enforced() & Permission.READ) != 0;
     }

@@ -54,7 +54,7 @@ class BrokerPlanesTest {
         // docs/compatibility.md has the same list.
         assertThat(kept)
                 .extracting(RequestSpec::code)
-                .containsExactlyInAnyOrder(17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 329, 353);
+                .containsExactlyInAnyOrder(17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 329, 353, 31_040);
         assertThat(kept).allSatisfy(request -> {
             assertThat(rules.refusedBy(request, AFAR)).isEqualTo("operatorAllow");
             assertThat(rules.refusedBy(request, "127.0.0.1:4711")).isNull();

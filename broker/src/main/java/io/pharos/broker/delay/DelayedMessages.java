@@ -3,6 +3,8 @@ package io.pharos.broker.delay;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
@@ -14,6 +16,7 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -189,6 +192,31 @@ public final class DelayedMessages implements ArrivalListener {
             }
             return false;
         }
+    }
+
+    /**
+     * Drops a level's messages before an offset. Thread-safe; the new offset is persisted like any other.
+     *
+     * @return the level's previous offset; fails with {@link RequestFailed} for an unknown level or offset
+     */
+    public CompletableFuture<Long> skipTo(int level, long offset) {
+        return CompletableFuture.supplyAsync(
+                () -> skip(level, offset), task -> scheduler.schedule(Duration.ZERO, task));
+    }
+
+    private long skip(int number, long offset) {
+        try {
+            if (number < 1 || number > queues.length || offset > store.maxOffset(DelayLevels.TOPIC, number - 1)) {
+                throw new RequestFailed(
+                        ResponseCode.INVALID_PARAMETER, "delay level " + number + " has no offset " + offset);
+            }
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        Level level = queues[number - 1];
+        long before = level.offset;
+        level.offset = Math.max(before, offset);
+        return before;
     }
 
     /** Messages that wait. */

@@ -4,23 +4,38 @@ import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.RequestTable;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** The question how the broker fares. */
 public final class RuntimeHandlers {
     private final RuntimeInfo runtime;
+    private final Supplier<Map<String, String>> extensions;
 
     /** Creates the handlers. */
     public RuntimeHandlers(RuntimeInfo runtime) {
+        this(runtime, Map::of);
+    }
+
+    /** Creates handlers that also report the given statistics. */
+    public RuntimeHandlers(RuntimeInfo runtime, Supplier<Map<String, String>> extensions) {
         this.runtime = runtime;
+        this.extensions = extensions;
     }
 
     /** Enters them. */
     public void enter(RequestTable.Builder table, Executor admin) {
-        table.on(
-                admin,
-                GetBrokerRuntimeInfo.SPEC,
-                answering((request, on) -> Reply.ok(runtime.read().encode())));
+        table.on(admin, GetBrokerRuntimeInfo.SPEC, answering((request, on) -> Reply.ok(read().encode())));
+    }
+
+    private KvTable read() {
+        SortedMap<String, String> all = new TreeMap<>(extensions.get());
+        all.putAll(runtime.read().table());
+        return new KvTable(all);
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.protocol.broker;
 
+import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
 import java.util.List;
 
@@ -69,7 +70,8 @@ public final class BrokerRequests {
             GetGroupConfig.SPEC,
             GroupForbidden.SPEC,
             PullMessage.LITE,
-            GetBrokerHaStatus.SPEC);
+            GetBrokerHaStatus.SPEC,
+            SkipDelayedMessages.SPEC);
 
     private BrokerRequests() {}
 }

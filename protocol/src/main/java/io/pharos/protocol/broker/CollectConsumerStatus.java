@@ -78,6 +78,26 @@ public record CollectConsumerStatus(
             });
         }
 
+        /** Reads the body. */
+        public static Answer decode(ByteBuffer body) {
+            return ObjectKeys.read(WHAT, body, json -> {
+                SortedMap<String, SortedMap<MessageQueue, Long>> clients = new TreeMap<>();
+                Json.object(WHAT, json, (name, value) -> {
+                    if (name.equals("consumerTable")) {
+                        Json.object(
+                                WHAT,
+                                value,
+                                (client, queues) -> clients.put(
+                                        client,
+                                        ObjectKeys.readQueues(WHAT, queues, number -> Json.number(WHAT, number))));
+                    } else {
+                        value.skipChildren();
+                    }
+                });
+                return new Answer(clients);
+            });
+        }
+
         /**
          * Reads what one client answers to {@link GetConsumerStatus}.
          *

@@ -5,6 +5,10 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.json.Json;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * GET_CONSUMER_RUNNING_INFO (307): an administrator asks a broker, which asks the client, how a consumer fares.
@@ -25,6 +29,22 @@ public record GetConsumerRunningInfo(String consumerGroup, String clientId, bool
         FieldReader fields = new FieldReader("GET_CONSUMER_RUNNING_INFO", command.ext());
         return new GetConsumerRunningInfo(
                 fields.text("consumerGroup"), fields.text("clientId"), fields.flag("jstackEnable"));
+    }
+
+    /** Reads the consumer's subscriptions from a response body. */
+    public static List<Subscription> decodeSubscriptions(ByteBuffer body) {
+        String what = "consumer running info";
+        return ObjectKeys.read(what, body, json -> {
+            List<Subscription> subscriptions = new ArrayList<>();
+            Json.object(what, json, (name, value) -> {
+                if (name.equals("subscriptionSet")) {
+                    Json.list(what, value, element -> subscriptions.add(Subscription.read(element)));
+                } else {
+                    value.skipChildren();
+                }
+            });
+            return subscriptions;
+        });
     }
 
     @Override
