@@ -1,0 +1,189 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.protocol.broker.ConsumerConnections;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GetAllConsumerOffset;
+import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllTopicConfig;
+import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.broker.GetConsumerConnectionList;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.GetTopicStatsInfo;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.broker.SearchOffsetByTimestamp;
+import io.pharos.protocol.broker.TablePage;
+import io.pharos.protocol.broker.TopicStats;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.route.KvTable;
+import io.pharos.protocol.route.TopicConfig;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Typed requests to one broker's master. They work on Pharos and on Apache RocketMQ 4.9 and 5.x. */
+public record BrokerClient(AdminClient client, BrokerRef ref) {
+    public static final String PERMISSION_KEY = "brokerPermission";
+
+    public String name() {
+        return ref.name();
+    }
+
+    public Command call(Request request, int... acceptedCodes) {
+        return client.call(ref.address(), request, acceptedCodes);
+    }
+
+    public <T> T read(Request request, Function<ByteBuffer, T> decoder) {
+        return client.read(ref.address(), request, decoder);
+    }
+
+    public SortedMap<String, TopicConfig> topics() {
+        return read(new GetAllTopicConfig(TablePage.WHOLE), TopicTable::decode).topics();
+    }
+
+    public GroupTable groupTable() {
+        return read(new GetAllGroupConfig(TablePage.WHOLE), GroupTable::decode);
+    }
+
+    public Map<String, GroupConfig> groups() {
+        return groupTable().groups();
+    }
+
+    public OffsetTable offsets() {
+        return read(new GetAllConsumerOffset(), OffsetTable::decode);
+    }
+
+    public KeyValues config() {
+        return read(new GetBrokerConfig(), body -> KeyValues.parse(name(), body));
+    }
+
+    public void updateConfig(Map<String, String> changes) {
+        call(new UpdateBrokerConfig(KeyValues.encode(changes)));
+    }
+
+    public int permission() {
+        return config().get(PERMISSION_KEY, Integer::parseInt);
+    }
+
+    public DelayLevels delayLevels() {
+        return config().get("messageDelayLevel", DelayLevels::parse);
+    }
+
+    public BrokerRuntime runtime() {
+        return new BrokerRuntime(new KeyValues(
+                name(), read(new GetBrokerRuntimeInfo(), KvTable::decode).table()));
+    }
+
+    /** The members of a group; empty if it is offline. */
+    public Optional<ConsumerConnections> members(String group) {
+        return client.find(
+                        ref.address(),
+                        new GetConsumerConnectionList(group),
+                        ResponseCode.CONSUMER_NOT_ONLINE,
+                        ConsumerConnections::decode)
+                .filter(members -> !members.connections().isEmpty());
+    }
+
+    /** The members of those groups that are online. */
+    public Map<String, ConsumerConnections> onlineGroups(Collection<String> groups) {
+        Map<String, ConsumerConnections> online = new TreeMap<>();
+        client.map(groups, this::members)
+                .forEach((group, members) -> members.ifPresent(found -> online.put(group, found)));
+        return online;
+    }
+
+    /** The range of each read or write queue, indexed by queue id. */
+    public List<QueueRange> ranges(TopicConfig topic) {
+        return ranges(topic.name(), Math.max(topic.readQueues(), topic.writeQueues()));
+    }
+
+    /** The ranges of a topic's first queues, whether or not they are in its configuration. */
+    public List<QueueRange> ranges(String topic, int queues) {
+        Map<Integer, QueueRange> ranges = new HashMap<>();
+        client.find(ref.address(), new GetTopicStatsInfo(topic), ResponseCode.TOPIC_NOT_EXIST, TopicStats::decode)
+                .ifPresent(stats -> stats.queues()
+                        .forEach((queue, ends) -> ranges.put(queue.queueId(), new QueueRange(ends.min(), ends.max()))));
+        // Apache RocketMQ 4.9 reports only the write queues.
+        return IntStream.range(0, queues)
+                .mapToObj(queueId -> ranges.computeIfAbsent(queueId, missing -> range(topic, missing)))
+                .toList();
+    }
+
+    private QueueRange range(String topic, int queueId) {
+        return new QueueRange(offset(new GetMinOffset(topic, queueId)), offset(new GetMaxOffset(topic, queueId, true)));
+    }
+
+    /** The offset of the first message stored at or after a time. Apache RocketMQ 4.9 returns the nearest message. */
+    public long offsetAt(String topic, int queueId, Instant time) {
+        return offset(new SearchOffsetByTimestamp(topic, queueId, time.toEpochMilli(), true, null));
+    }
+
+    public void commit(String group, String topic, int queueId, long offset) {
+        call(new UpdateConsumerOffset(group, topic, queueId, offset));
+    }
+
+    /** Creates a topic or replaces its settings. Attributes that are not named stay. */
+    public void putTopic(TopicConfig topic) {
+        call(new CreateTopic(topic.withAttributes(additions(topic.attributes())), ResourceNames.TEMPLATE_TOPIC, null));
+    }
+
+    /** Creates a group or replaces its settings. */
+    public void putGroup(GroupConfig group) {
+        putGroup(group, group.retryMaxTimes());
+    }
+
+    /** The same with another retry limit. */
+    public void putGroup(GroupConfig group, int maxRetries) {
+        call(new CreateGroup(new GroupConfig(
+                group.name(),
+                group.consumeEnable(),
+                group.consumeFromMinEnable(),
+                group.consumeBroadcastEnable(),
+                group.consumeMessageOrderly(),
+                group.retryQueueNums(),
+                maxRetries,
+                group.brokerId(),
+                group.whichBrokerWhenConsumeSlowly(),
+                group.notifyConsumerIdsChangedEnable(),
+                group.groupSysFlag(),
+                group.consumeTimeoutMinute(),
+                additions(group.attributes()),
+                group.others())));
+    }
+
+    private static Map<String, String> additions(Map<String, String> attributes) {
+        return attributes.entrySet().stream()
+                .collect(Collectors.toMap(entry -> "+" + entry.getKey(), Map.Entry::getValue));
+    }
+
+    private long offset(Request request) {
+        return Math.max(
+                0,
+                AdminClient.decode(name(), call(request).ext(), GetMaxOffset.Answer::from)
+                        .offset());
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,76 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.protocol.frame.Quoted;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A broker's runtime statistics. */
+public record BrokerRuntime(KeyValues stats) {
+    private static final String ENFORCED_PERMISSION = "pharosEnforcedPermission";
+    private static final Pattern UPTIME =
+            Pattern.compile("\\[ ([\\d,]+) days, (\\d+) hours, (\\d+) minutes, (\\d+) seconds ]");
+
+    /** Whether the broker, when read-only, rejects producers, accepts send-backs and can skip delayed messages. */
+    public boolean supportsDrain() {
+        return stats.has(ENFORCED_PERMISSION);
+    }
+
+    /** Whether the broker is known to reject every producer now. */
+    public boolean rejectsProducers() {
+        return supportsDrain() && !Permissions.canWrite((int) stats.number(ENFORCED_PERMISSION));
+    }
+
+    /** How long a read-only Pharos broker still accepts producers. */
+    public Duration graceLeft() {
+        return Duration.ofMillis(stats.number("pharosPermissionGraceMillisLeft"));
+    }
+
+    public long bootMillis() {
+        return stats.number("bootTimestamp");
+    }
+
+    /** The time on the broker's own clock, up to a second early. The clock of this host may differ from it. */
+    public long nowMillis() {
+        return bootMillis() + uptime().toMillis();
+    }
+
+    public Duration uptime() {
+        return stats.get("runtime", text -> {
+            Matcher parts = UPTIME.matcher(text);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("runtime is " + Quoted.bounded(text));
+            }
+            return Duration.parse(parts.replaceFirst("P$1DT$2H$3M$4S").replace(",", ""));
+        });
+    }
+
+    /** The offset of a delay level's next message. Apache RocketMQ omits levels that have delivered nothing. */
+    public long delayOffset(int level) {
+        String key = "scheduleMessageOffset_" + level;
+        return stats.has(key) ? stats.get(key, text -> Long.parseLong(text.split(",", 2)[0])) : 0;
+    }
+
+    /** Usage of the fullest disk; null if the broker cannot measure it. */
+    public @Nullable Integer diskPercent() {
+        double ratio = Stream.of("commitLogDiskRatio", "consumeQueueDiskRatio")
+                .filter(stats::has)
+                .mapToDouble(key -> stats.get(key, Double::parseDouble))
+                .filter(value -> value <= 1)
+                .max()
+                .orElse(-1);
+        return ratio < 0 ? null : (int) Math.round(ratio * 100);
+    }
+
+    /** Messages per second in the shortest window of the first key that has a value; null if none has. */
+    public @Nullable Long rate(String... keys) {
+        for (String key : keys) {
+            if (!stats.values().getOrDefault(key, "").isBlank()) {
+                return stats.get(key, text -> Math.round(Double.parseDouble(text.split(" ", 2)[0])));
+            }
+        }
+        return null;
+    }
+}

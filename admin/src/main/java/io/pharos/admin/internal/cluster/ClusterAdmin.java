@@ -1,0 +1,84 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.route.ClusterInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the servers of a cluster. */
+public final class ClusterAdmin {
+    private final AdminClient client;
+
+    public ClusterAdmin(AdminClient client) {
+        this.client = client;
+    }
+
+    /** All servers, including those that did not respond. */
+    public record Overview(List<NameServerStatus> nameServers, List<BrokerStatus> brokers) {}
+
+    /** A name server and the number of its brokers, which is null if it did not respond. */
+    public record NameServerStatus(String address, @Nullable Integer brokers) {}
+
+    /** A broker. Its {@code stats} are null if it did not respond. */
+    public record BrokerStatus(
+            String cluster,
+            String name,
+            @Nullable String address,
+            List<String> slaves,
+            boolean fenced,
+            @Nullable BrokerStats stats) {}
+
+    /** What a broker reports about itself. A null value is unknown. */
+    public record BrokerStats(
+            String version,
+            String permission,
+            long uptimeSeconds,
+            @Nullable Long inPerSecond,
+            @Nullable Long outPerSecond,
+            @Nullable Integer diskPercent) {}
+
+    public Partial<Overview> overview() {
+        Discovery discovery = new Discovery(client);
+        Partial<Map<String, ClusterInfo>> views = discovery.views();
+        List<BrokerClient> brokers = discovery.brokersOf(views).value();
+        Partial<Map<BrokerClient, BrokerStats>> stats = client.gather(brokers, ClusterAdmin::stats);
+        Partial<List<FenceAdmin.Fence>> fences =
+                new FenceAdmin(client).list(views.value().keySet());
+        List<NameServerStatus> nameServers = new ArrayList<>();
+        for (String address : client.nameServers()) {
+            ClusterInfo view = views.value().get(address);
+            nameServers.add(new NameServerStatus(
+                    address, view == null ? null : view.brokers().size()));
+        }
+        List<BrokerStatus> statuses = new ArrayList<>();
+        for (BrokerClient broker : brokers) {
+            BrokerRef ref = broker.ref();
+            boolean fenced = fences.value().stream().anyMatch(fence -> fence.isOn(ref.name(), null));
+            statuses.add(new BrokerStatus(
+                    ref.cluster(),
+                    ref.name(),
+                    ref.master(),
+                    ref.slaves(),
+                    fenced,
+                    stats.value().get(broker)));
+        }
+        return new Partial<>(new Overview(nameServers, statuses), views.failures())
+                .plus(stats.failures())
+                .plus(fences.failures());
+    }
+
+    private static BrokerStats stats(BrokerClient broker) {
+        BrokerRuntime runtime = broker.runtime();
+        String version = runtime.supportsDrain() ? "Pharos" : runtime.stats().get("brokerVersionDesc", text -> text);
+        return new BrokerStats(
+                version,
+                Permissions.format(broker.permission()),
+                runtime.uptime().toSeconds(),
+                runtime.rate("putTps"),
+                runtime.rate("getTransferredTps", "getTransferedTps"),
+                runtime.diskPercent());
+    }
+}

@@ -1,0 +1,95 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.namesrv.GetNamesrvConfig;
+import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Reads and changes the configuration of running servers. */
+public final class ConfigAdmin {
+    private final AdminClient client;
+    private final Discovery discovery;
+
+    public ConfigAdmin(AdminClient client) {
+        this.client = client;
+        this.discovery = new Discovery(client);
+    }
+
+    /** The values of these keys on brokers; all values if {@code keys} is empty. */
+    public Partial<List<KeyValues>> ofBrokers(Scope scope, Collection<String> keys) {
+        return select(discovery.query(scope, BrokerClient::config), keys);
+    }
+
+    /** The same on name servers. */
+    public Partial<List<KeyValues>> ofNameServers(Collection<String> keys) {
+        return select(client.gather(client.nameServers(), this::nameServerConfig), keys);
+    }
+
+    public List<Outcome> setOnBrokers(Scope scope, Map<String, String> changes) {
+        Partial<Map<BrokerClient, KeyValues>> current = discovery.query(scope, BrokerClient::config);
+        scope.requireOneCluster(current);
+        return discovery.change(current, (broker, before) -> {
+            requireKnown(changes.keySet(), before.values().keySet());
+            broker.updateConfig(changes);
+            return verify(changes, before, broker.config());
+        });
+    }
+
+    public List<Outcome> setOnNameServers(Map<String, String> changes) {
+        return client.apply(client.nameServers(), address -> {
+            KeyValues before = nameServerConfig(address);
+            requireKnown(changes.keySet(), before.values().keySet());
+            client.call(address, new UpdateNamesrvConfig(KeyValues.encode(changes)));
+            return verify(changes, before, nameServerConfig(address));
+        });
+    }
+
+    private KeyValues nameServerConfig(String address) {
+        return client.read(address, new GetNamesrvConfig(), body -> KeyValues.parse(address, body));
+    }
+
+    /** Apache RocketMQ responds with success to a value that it cannot parse. */
+    private static String verify(Map<String, String> changes, KeyValues before, KeyValues after) {
+        List<String> details = new ArrayList<>();
+        changes.forEach((key, wanted) -> {
+            String old = before.values().get(key);
+            String now = after.values().get(key);
+            if (Objects.equals(old, now) && !wanted.strip().equalsIgnoreCase(now)) {
+                throw AdminException.rejected(key + " is still " + now + "; check the value");
+            }
+            details.add(key + ": " + old + " -> " + now);
+        });
+        return String.join(", ", details);
+    }
+
+    private static Partial<List<KeyValues>> select(
+            Partial<? extends Map<?, KeyValues>> configs, Collection<String> keys) {
+        List<KeyValues> all = List.copyOf(configs.value().values());
+        if (all.isEmpty()) {
+            configs.requireComplete();
+        } else if (!keys.isEmpty()) {
+            requireKnown(
+                    keys,
+                    all.stream()
+                            .flatMap(config -> config.values().keySet().stream())
+                            .toList());
+            all.forEach(config -> config.values().keySet().retainAll(keys));
+        }
+        return new Partial<>(all, configs.failures());
+    }
+
+    private static void requireKnown(Collection<String> keys, Collection<String> known) {
+        for (String key : keys) {
+            if (!known.contains(key)) {
+                throw AdminException.notFound("key", key, known, "see 'pharos config get'");
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.pharos.admin.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.ClusterInfo;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.RouteCodec;
+import io.pharos.protocol.route.TopicRoute;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Finds brokers and routes. Merges the views of all name servers, because one of them may be incomplete. */
+public final class Discovery {
+    private final AdminClient client;
+
+    public Discovery(AdminClient client) {
+        this.client = client;
+    }
+
+    /** The brokers that each name server knows. */
+    public Partial<Map<String, ClusterInfo>> views() {
+        return client.gather(
+                client.nameServers(), address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
+    }
+
+    /** All brokers, by name. Throws if no name server responds. */
+    public Partial<List<BrokerClient>> brokers() {
+        return brokersOf(views());
+    }
+
+    /** The brokers in these views. Throws if there is no view. */
+    public Partial<List<BrokerClient>> brokersOf(Partial<Map<String, ClusterInfo>> views) {
+        if (views.value().isEmpty()) {
+            views.requireComplete();
+        }
+        Map<String, BrokerRef> merged = new TreeMap<>();
+        for (ClusterInfo view : views.value().values()) {
+            view.brokers()
+                    .forEach((name, data) -> merged.merge(
+                            name, BrokerRef.of(data), (first, other) -> first.master() == null ? other : first));
+        }
+        return new Partial<>(
+                merged.values().stream()
+                        .map(ref -> new BrokerClient(client, ref))
+                        .toList(),
+                views.failures());
+    }
+
+    /** The broker with this name or master address. */
+    public BrokerClient broker(String nameOrAddress) {
+        return Scope.named(brokers().value(), nameOrAddress);
+    }
+
+    /** Queries the brokers of a scope in parallel. The failures include unreachable name servers. */
+    public <T> Partial<Map<BrokerClient, T>> query(Scope scope, Function<BrokerClient, T> query) {
+        Partial<List<BrokerClient>> brokers = brokers();
+        return client.gather(scope.select(brokers.value()), query).plus(brokers.failures());
+    }
+
+    /**
+     * Finds a topic or group in the brokers' tables.
+     *
+     * @param type "topic" or "group"
+     * @throws AdminException if no broker of the scope has it
+     */
+    public <T> Partial<Map<BrokerClient, T>> locate(
+            Scope scope, String type, String name, Function<BrokerClient, Map<String, T>> table) {
+        Partial<Map<BrokerClient, Map<String, T>>> tables = query(scope, table);
+        Map<BrokerClient, T> found = new LinkedHashMap<>();
+        tables.value()
+                .forEach((broker, entries) ->
+                        Optional.ofNullable(entries.get(name)).ifPresent(entry -> found.put(broker, entry)));
+        if (found.isEmpty()) {
+            tables.requireComplete();
+            List<String> known = tables.value().values().stream()
+                    .flatMap(entries -> entries.keySet().stream())
+                    .toList();
+            throw AdminException.notFound(type, name, known, "see 'pharos " + type + " list'");
+        }
+        return new Partial<>(found, tables.failures());
+    }
+
+    /** Changes every broker that responded to a query. The other servers are reported as failed. */
+    public <T> List<Outcome> change(Partial<Map<BrokerClient, T>> queried, BiFunction<BrokerClient, T, String> change) {
+        List<Outcome> outcomes = new ArrayList<>(client.apply(
+                queried.value().keySet(),
+                broker -> change.apply(broker, requireNonNull(queried.value().get(broker)))));
+        outcomes.addAll(queried.failures());
+        return outcomes;
+    }
+
+    /** The brokers that producers send a topic's messages to, according to one name server. */
+    public List<BrokerRef> writableBrokers(String nameServer, String topic) {
+        return client.find(
+                        nameServer,
+                        new GetRouteInfo(topic, true, false, null),
+                        ResponseCode.TOPIC_NOT_EXIST,
+                        RouteCodec::decode)
+                .map(Discovery::writable)
+                .orElse(List.of());
+    }
+
+    private static List<BrokerRef> writable(TopicRoute route) {
+        Set<String> names = route.queues().stream()
+                .filter(queues -> Permissions.canWrite(queues.permission()) && queues.writeQueues() > 0)
+                .map(QueueData::brokerName)
+                .collect(Collectors.toSet());
+        return route.brokers().stream()
+                .map(BrokerRef::of)
+                .filter(broker -> broker.master() != null && names.contains(broker.name()))
+                .toList();
+    }
+}

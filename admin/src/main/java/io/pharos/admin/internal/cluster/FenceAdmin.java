@@ -1,0 +1,158 @@
+package io.pharos.admin.internal.cluster;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceKey;
+import io.pharos.protocol.extension.LiftFence;
+import io.pharos.protocol.extension.ListFences;
+import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.AddWritePermission;
+import io.pharos.protocol.namesrv.WipeWritePermission;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Sets, lifts and lists fences (stop-writes) on every name server. */
+public final class FenceAdmin {
+    private static final int UNSUPPORTED = ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+
+    private final AdminClient client;
+
+    public FenceAdmin(AdminClient client) {
+        this.client = client;
+    }
+
+    /** A fence on one name server. A null broker or topic stands for all. */
+    public record Fence(
+            String nameServer,
+            @Nullable String broker,
+            @Nullable String topic,
+            String reason,
+            String by,
+            Instant since,
+            @Nullable Instant expires) {
+        public boolean isOn(@Nullable String otherBroker, @Nullable String otherTopic) {
+            return Objects.equals(broker, otherBroker) && Objects.equals(topic, otherTopic);
+        }
+    }
+
+    /** The fences of these name servers. Apache RocketMQ's name server has none. */
+    public Partial<List<Fence>> list(Collection<String> nameServers) {
+        return client.gather(nameServers, address -> fencesOf(address).orElse(List.of()))
+                .map(all -> all.values().stream().flatMap(List::stream).toList());
+    }
+
+    /** The fences of one name server; empty if it does not support fences. */
+    public Optional<List<Fence>> fencesOf(String nameServer) {
+        return client.find(nameServer, new ListFences(), UNSUPPORTED, DecisionList::decode)
+                .map(list -> list.decisions().stream()
+                        .map(decision -> fence(nameServer, decision))
+                        .toList());
+    }
+
+    public List<Outcome> set(
+            @Nullable String broker, @Nullable String topic, String reason, @Nullable Duration lifetime) {
+        checkTarget(broker, topic);
+        String problem = reason.isBlank()
+                ? "the reason must not be empty"
+                : Decision.textProblem("reason", reason, Decision.MAX_REASON);
+        if (problem != null) {
+            throw AdminException.invalid(problem);
+        }
+        String name =
+                broker == null ? null : new Discovery(client).broker(broker).name();
+        Long expires = lifetime == null ? null : client.clock().wallMillis() + lifetime.toMillis();
+        return client.apply(client.nameServers(), address -> {
+            if (client.call(address, new SetFence(null, name, topic, reason, expires), UNSUPPORTED)
+                            .code()
+                    != UNSUPPORTED) {
+                return "fence set";
+            }
+            if (name == null || topic != null || expires != null) {
+                throw unsupported();
+            }
+            client.call(address, new WipeWritePermission(name));
+            return "write permission wiped; Apache RocketMQ's name server forgets this when the broker's topics change";
+        });
+    }
+
+    /** Lifts a fence. Throws if no name server has it. */
+    public List<Outcome> lift(@Nullable String broker, @Nullable String topic) {
+        checkTarget(broker, topic);
+        Partial<Map<String, Boolean>> present =
+                client.gather(client.nameServers(), address -> mayHave(address, broker, topic));
+        if (!present.value().containsValue(true)) {
+            present.requireComplete();
+            throw new AdminException(AdminException.Kind.NOT_FOUND, "there is no such fence; see 'pharos fence list'");
+        }
+        return client.apply(client.nameServers(), address -> liftAt(address, broker, topic));
+    }
+
+    private String liftAt(String address, @Nullable String broker, @Nullable String topic) {
+        try {
+            if (client.call(address, new LiftFence(null, broker, topic, null), UNSUPPORTED)
+                            .code()
+                    != UNSUPPORTED) {
+                return "fence lifted";
+            }
+        } catch (AdminException failure) {
+            // Peer name servers replicate a lift, so it may have arrived first.
+            if (mayHave(address, broker, topic)) {
+                throw failure;
+            }
+            return "not fenced";
+        }
+        if (broker == null || topic != null) {
+            throw unsupported();
+        }
+        client.call(
+                address,
+                new AddWritePermission(new Discovery(client).broker(broker).name()));
+        return "write permission added to all topics of the broker";
+    }
+
+    private boolean mayHave(String address, @Nullable String broker, @Nullable String topic) {
+        return fencesOf(address)
+                .map(fences -> fences.stream().anyMatch(fence -> fence.isOn(broker, topic)))
+                .orElse(true);
+    }
+
+    /** Rejects a target that names neither a broker nor a valid topic. */
+    public static void checkTarget(@Nullable String broker, @Nullable String topic) {
+        if (topic != null) {
+            ResourceNames.checkTopic(topic);
+        } else if (broker == null) {
+            throw AdminException.invalid("name a broker, a topic or both");
+        }
+    }
+
+    private static AdminException unsupported() {
+        return AdminException.rejected(
+                "Apache RocketMQ's name server can only stop writes to a whole broker, without expiry");
+    }
+
+    private static Fence fence(String nameServer, Decision decision) {
+        FenceKey key = decision.key();
+        Long expires = decision.expiresAtMillis();
+        return new Fence(
+                nameServer,
+                key.isEverywhere() ? null : key.brokerName(),
+                key.isBroker() ? null : key.topic(),
+                decision.reason(),
+                requireNonNullElse(decision.by().credential(), decision.by().address()),
+                Instant.ofEpochMilli(decision.atMillis()),
+                expires == null ? null : Instant.ofEpochMilli(expires));
+    }
+}

@@ -1,0 +1,88 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.DeleteKvConfig;
+import io.pharos.protocol.namesrv.GetKvListByNamespace;
+import io.pharos.protocol.namesrv.PutKvConfig;
+import io.pharos.protocol.route.KvTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The name servers' key-value store. It is not replicated, so every operation goes to all of them. */
+public final class KvAdmin {
+    private final AdminClient client;
+
+    public KvAdmin(AdminClient client) {
+        this.client = client;
+    }
+
+    /** A value on one name server; null if only other name servers have the key. */
+    public record Entry(
+            String key, String nameServer, @Nullable String value) {}
+
+    public Partial<List<Entry>> list(String namespace) {
+        checkNotBlank(namespace);
+        return client.gather(client.nameServers(), address -> table(address, namespace))
+                .map(tables -> {
+                    List<Entry> entries = new ArrayList<>();
+                    tables.values().stream()
+                            .flatMap(table -> table.keySet().stream())
+                            .distinct()
+                            .sorted()
+                            .forEach(key -> tables.forEach(
+                                    (address, table) -> entries.add(new Entry(key, address, table.get(key)))));
+                    return entries;
+                });
+    }
+
+    /** The key's value on each name server. Throws if none has it. */
+    public Partial<List<Entry>> get(String namespace, String key) {
+        Partial<List<Entry>> all = list(namespace);
+        Partial<List<Entry>> found = all.map(entries ->
+                entries.stream().filter(entry -> entry.key().equals(key)).toList());
+        if (found.value().isEmpty()) {
+            found.requireComplete();
+            throw AdminException.notFound(
+                    "key", key, all.value().stream().map(Entry::key).toList(), "see 'pharos kv list'");
+        }
+        return found;
+    }
+
+    public List<Outcome> put(String namespace, String key, String value) {
+        checkNotBlank(namespace, key);
+        return sendToAll(new PutKvConfig(namespace, key, value), "stored");
+    }
+
+    public List<Outcome> delete(String namespace, String key) {
+        checkNotBlank(namespace, key);
+        return sendToAll(new DeleteKvConfig(namespace, key), "deleted");
+    }
+
+    private Map<String, String> table(String address, String namespace) {
+        return client.find(address, new GetKvListByNamespace(namespace), ResponseCode.QUERY_NOT_FOUND, KvTable::decode)
+                .map(KvTable::table)
+                .orElseGet(TreeMap::new);
+    }
+
+    private List<Outcome> sendToAll(Request request, String done) {
+        return client.apply(client.nameServers(), address -> {
+            client.call(address, request);
+            return done;
+        });
+    }
+
+    private static void checkNotBlank(String... names) {
+        if (Stream.of(names).anyMatch(String::isBlank)) {
+            throw AdminException.invalid("the namespace and the key must not be empty");
+        }
+    }
+}

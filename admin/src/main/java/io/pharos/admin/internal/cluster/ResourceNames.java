@@ -1,0 +1,79 @@
+package io.pharos.admin.internal.cluster;
+
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.route.Names;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Validates topic and group names, and recognizes those that belong to brokers and tools. */
+public final class ResourceNames {
+    /** Exists on every broker. Tools pull with it and commit nothing. */
+    public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
+
+    /** Its offsets in the delay topic mark what a drain has copied to other brokers. */
+    public static final String HANDOVER_GROUP = "PHAROS_HANDOVER";
+
+    /** Its offsets in a dead-letter topic mark what has been resent. */
+    public static final String RESEND_GROUP = "PHAROS_DLQ_RESEND";
+
+    public static final String TEMPLATE_TOPIC = "TBW102";
+
+    /** Writable on every broker, so its route shows whether a broker is. */
+    public static final String SELF_TEST_TOPIC = "SELF_TEST_TOPIC";
+
+    private static final Pattern GROUP = Pattern.compile("[%|a-zA-Z0-9_-]{1,255}");
+    private static final Set<String> TOPICS = Set.of(
+            TEMPLATE_TOPIC,
+            DelayLevels.TOPIC,
+            "BenchmarkTest",
+            "TRANS_CHECK_MAX_TIME_TOPIC",
+            SELF_TEST_TOPIC,
+            "OFFSET_MOVED_EVENT",
+            "CHECKPOINT_TOPIC");
+    private static final Set<String> GROUPS = Set.of(
+            TOOLS_GROUP,
+            HANDOVER_GROUP,
+            RESEND_GROUP,
+            "FILTERSRV_CONSUMER",
+            "SELF_TEST_C_GROUP",
+            "CID_ONS-HTTP-PROXY",
+            "CID_ONSAPI_PULL",
+            "CID_ONSAPI_PERMISSION",
+            "CID_ONSAPI_OWNER");
+
+    private ResourceNames() {}
+
+    public static void checkTopic(String topic) {
+        String problem = Names.topicProblem(topic);
+        if (problem != null) {
+            throw AdminException.invalid(problem);
+        }
+    }
+
+    public static void checkGroup(String group) {
+        if (!GROUP.matcher(group).matches()) {
+            throw AdminException.invalid(
+                    "group '" + Quoted.bounded(group) + "' must be 1 to 255 letters, digits or characters of %|_-");
+        }
+    }
+
+    public static boolean isSystemTopic(String topic, BrokerRef broker) {
+        return TOPICS.contains(topic)
+                || topic.startsWith("rmq_sys_")
+                || topic.startsWith("RMQ_SYS_")
+                || topic.equals(broker.name())
+                || topic.equals(broker.cluster())
+                || topic.equals(broker.cluster() + "_REPLY_TOPIC");
+    }
+
+    /** Whether it is neither a system topic, a retry topic nor a dead-letter topic. */
+    public static boolean isUserTopic(String topic, BrokerRef broker) {
+        return !isSystemTopic(topic, broker) && !topic.startsWith(Names.RETRY) && !topic.startsWith(Names.DEAD_LETTERS);
+    }
+
+    public static boolean isSystemGroup(String group) {
+        return GROUPS.contains(group) || group.startsWith("CID_RMQ_SYS_");
+    }
+}

@@ -1,0 +1,213 @@
+package io.pharos.admin.internal.doctor;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRuntime;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.namesrv.GetAllTopicList;
+import io.pharos.protocol.route.ClusterInfo;
+import io.pharos.protocol.route.TopicList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Checks name servers, brokers and consumer groups. Changes nothing. A check that cannot run is a finding too. */
+public final class Doctor {
+    private static final int DEFAULT_DISK_LIMIT = 75;
+    private static final int MAX_EXAMPLES = 5;
+    private static final Pattern LOCAL_ADDRESS =
+            Pattern.compile("(127\\.[\\d.]+|0\\.0\\.0\\.0|localhost|\\[?[0:]*:1]?):\\d+");
+
+    private final AdminClient client;
+    private final Discovery discovery;
+
+    public Doctor(AdminClient client) {
+        this.client = client;
+        this.discovery = new Discovery(client);
+    }
+
+    public List<Finding> examine() {
+        List<Finding> findings = new ArrayList<>();
+        Partial<Map<String, ClusterInfo>> views = discovery.views();
+        views.failures()
+                .forEach(failure -> findings.add(new Finding(
+                        Check.UNREACHABLE,
+                        failure.target(),
+                        failure.detail(),
+                        "start the name server, or correct the address, TLS and credential options")));
+        if (views.value().isEmpty()) {
+            return findings;
+        }
+        Set<String> nameServers = views.value().keySet();
+        List<BrokerClient> brokers = discovery.brokersOf(views).value();
+        if (brokers.isEmpty()) {
+            findings.add(new Finding(
+                    Check.UNREACHABLE,
+                    "cluster",
+                    "no broker is registered",
+                    "start one with 'pharos broker -n ADDRESSES'"));
+        }
+        Partial<List<FenceAdmin.Fence>> fences = new FenceAdmin(client).list(nameServers);
+        fences.value().forEach(fence -> findings.add(fenced(fence)));
+        Partial<Map<String, Set<String>>> contents = client.gather(
+                nameServers,
+                address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
+        findings.addAll(disagreements(contents.value()));
+        Partial<Map<BrokerClient, List<Finding>>> examined =
+                client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
+        examined.value().values().forEach(findings::addAll);
+        examined.plus(fences.failures())
+                .plus(contents.failures())
+                .failures()
+                .forEach(failure -> findings.add(new Finding(
+                        Check.NOT_CHECKED,
+                        failure.target(),
+                        failure.detail(),
+                        "fix the cause and run 'pharos doctor' again")));
+        return findings.stream().distinct().toList();
+    }
+
+    private List<Finding> examineBroker(
+            BrokerClient broker, Map<String, ClusterInfo> views, List<FenceAdmin.Fence> fences) {
+        List<Finding> findings = new ArrayList<>();
+        String master = broker.ref().master();
+        if (master != null && isLocal(master) && views.keySet().stream().noneMatch(Doctor::isLocal)) {
+            findings.add(new Finding(
+                    Check.ADVERTISED_ADDRESS,
+                    broker.name(),
+                    "advertises " + master + ", which other hosts cannot reach",
+                    "set brokerIP1 to an address that clients can reach"));
+        }
+        client.gather(broker.ref().slaves(), slave -> client.call(slave, new GetBrokerConfig()))
+                .failures()
+                .forEach(failure -> findings.add(unreachable(broker, failure.detail())));
+        try {
+            disk(broker.name(), broker.runtime(), broker.config()).ifPresent(findings::add);
+            stopWrite(broker, views, fences)
+                    .ifPresent(problem -> findings.add(
+                            new Finding(Check.STOP_WRITE, broker.name(), problem, undrain(broker.name()))));
+            findings.addAll(GroupChecks.examine(broker));
+        } catch (AdminException failure) {
+            if (failure.kind() != AdminException.Kind.UNREACHABLE) {
+                throw failure;
+            }
+            findings.add(unreachable(broker, failure.getMessage()));
+        }
+        return findings;
+    }
+
+    private Optional<String> stopWrite(
+            BrokerClient broker, Map<String, ClusterInfo> views, List<FenceAdmin.Fence> fences) {
+        int permission = broker.permission();
+        if (!Permissions.canWrite(permission)) {
+            return Optional.of("is read-only: brokerPermission=" + permission);
+        }
+        if (fences.stream().anyMatch(fence -> fence.isOn(broker.name(), null))) {
+            return Optional.empty();
+        }
+        // On Apache RocketMQ's name server a stop-write shows only in the routes.
+        return views.entrySet().stream()
+                .filter(view -> view.getValue().brokers().containsKey(broker.name()))
+                .map(Map.Entry::getKey)
+                .filter(address -> discovery.writableBrokers(address, ResourceNames.SELF_TEST_TOPIC).stream()
+                        .noneMatch(writable -> writable.name().equals(broker.name())))
+                .findFirst()
+                .map(address -> "is not writable in the routes of " + address);
+    }
+
+    static Optional<Finding> disk(String broker, BrokerRuntime runtime, KeyValues config) {
+        Integer used = runtime.diskPercent();
+        String key = "diskMaxUsedSpaceRatio";
+        long limit = config.has(key) ? config.number(key) : DEFAULT_DISK_LIMIT;
+        return used == null || used <= limit
+                ? Optional.empty()
+                : Optional.of(
+                        new Finding(
+                                Check.DISK,
+                                broker,
+                                "disk is " + used + "% full, above " + key + "=" + limit,
+                                "free space or lower fileReservedTime; as the disk fills, messages are deleted early and then sends are rejected"));
+    }
+
+    private Set<String> contents(String nameServer, ClusterInfo view, List<FenceAdmin.Fence> fences) {
+        Set<String> contents = new TreeSet<>();
+        view.brokers()
+                .forEach((name, data) -> contents.add(
+                        "broker " + name + " at " + data.addresses().values()));
+        client.read(nameServer, new GetAllTopicList(), TopicList::decode)
+                .topics()
+                .forEach(topic -> contents.add("topic " + topic));
+        fences.stream()
+                .filter(fence -> fence.nameServer().equals(nameServer))
+                .forEach(fence -> contents.add("fence on " + target(fence)));
+        return contents;
+    }
+
+    private static List<Finding> disagreements(Map<String, Set<String>> contents) {
+        Set<String> all = new TreeSet<>();
+        contents.values().forEach(all::addAll);
+        List<Finding> findings = new ArrayList<>();
+        contents.forEach((address, own) -> {
+            List<String> missing =
+                    all.stream().filter(item -> !own.contains(item)).toList();
+            if (!missing.isEmpty()) {
+                findings.add(
+                        new Finding(
+                                Check.NAME_SERVERS_DISAGREE,
+                                address,
+                                "lacks what other name servers have: " + Examples.of(missing, MAX_EXAMPLES),
+                                "list every name server in each broker's namesrvAddr, and give all of them with -n when you make changes"));
+            }
+        });
+        return findings;
+    }
+
+    private static Finding fenced(FenceAdmin.Fence fence) {
+        String remedy = fence.topic() == null
+                ? undrain(target(fence))
+                : "if the maintenance is over, run 'pharos fence lift " + target(fence) + "'";
+        return new Finding(
+                Check.STOP_WRITE,
+                requireNonNullElse(fence.topic(), target(fence)),
+                "fenced on " + fence.nameServer() + " since " + fence.since() + " (" + fence.reason() + ")",
+                remedy);
+    }
+
+    /** The arguments that name a fence on the command line. */
+    private static String target(FenceAdmin.Fence fence) {
+        return (requireNonNullElse(fence.broker(), "") + (fence.topic() == null ? "" : " --topic " + fence.topic()))
+                .strip();
+    }
+
+    private static Finding unreachable(BrokerClient broker, String cause) {
+        return new Finding(
+                Check.UNREACHABLE,
+                broker.name(),
+                cause,
+                "if the broker is running, set brokerIP1 to an address that clients can reach and open its port");
+    }
+
+    private static String undrain(String broker) {
+        return "if the maintenance is over, run 'pharos undrain " + broker + "'";
+    }
+
+    private static boolean isLocal(String address) {
+        return LOCAL_ADDRESS.matcher(address).matches();
+    }
+}

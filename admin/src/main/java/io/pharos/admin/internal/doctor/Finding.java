@@ -1,0 +1,17 @@
+package io.pharos.admin.internal.doctor;
+
+/** A fault in the cluster. {@code subject} is the server, topic or group that has it. */
+public record Finding(Check check, String subject, String problem, String remedy) {
+    /** The check that found it. */
+    public enum Check {
+        UNREACHABLE,
+        ADVERTISED_ADDRESS,
+        NAME_SERVERS_DISAGREE,
+        STOP_WRITE,
+        DISK,
+        DUPLICATE_CLIENT_ID,
+        MIXED_SUBSCRIPTIONS,
+        STUCK_QUEUE,
+        NOT_CHECKED
+    }
+}

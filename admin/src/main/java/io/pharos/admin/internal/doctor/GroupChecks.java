@@ -1,0 +1,92 @@
+package io.pharos.admin.internal.doctor;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.ClientConnection;
+import io.pharos.protocol.broker.GetConsumerRunningInfo;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Checks the online consumer groups of one broker. */
+final class GroupChecks {
+    private static final String SAME_SUBSCRIPTION =
+            "give all members the same topics and filters, or use separate groups";
+
+    private GroupChecks() {}
+
+    static List<Finding> examine(BrokerClient broker) {
+        boolean reportsFindings = broker.runtime().supportsDrain();
+        List<Finding> findings = new ArrayList<>();
+        broker.onlineGroups(broker.groups().keySet()).forEach((group, members) -> {
+            members.findings().stream()
+                    .filter(text -> !text.startsWith("client id"))
+                    .forEach(text -> findings.add(reported(broker, group, text)));
+            if (!"BROADCASTING".equals(members.messageModel())) {
+                Set<String> ids = new TreeSet<>();
+                for (ClientConnection member : members.connections()) {
+                    if (!ids.add(String.valueOf(member.clientId()))) {
+                        findings.add(new Finding(
+                                Check.DUPLICATE_CLIENT_ID,
+                                group,
+                                "several consumers use the client id " + member.clientId() + " and get the same queues",
+                                "give each process its own instanceName"));
+                    }
+                }
+                if (!reportsFindings && ids.size() > 1) {
+                    findings.addAll(compareSubscriptions(broker, group, ids));
+                }
+            }
+        });
+        return findings;
+    }
+
+    private static Finding reported(BrokerClient broker, String group, String text) {
+        return text.startsWith("queue[")
+                ? new Finding(
+                        Check.STUCK_QUEUE,
+                        group,
+                        broker + ": " + text,
+                        "check the consumer that owns the queue; see 'pharos group describe " + group + "'")
+                : new Finding(Check.MIXED_SUBSCRIPTIONS, group, text, SAME_SUBSCRIPTION);
+    }
+
+    /** Apache RocketMQ keeps only the latest subscription of a group, so each member is queried. */
+    private static List<Finding> compareSubscriptions(BrokerClient broker, String group, Set<String> clientIds) {
+        Partial<Map<String, Set<String>>> members = broker.client()
+                .gather(
+                        clientIds,
+                        id -> broker
+                                .read(
+                                        new GetConsumerRunningInfo(group, id, false),
+                                        GetConsumerRunningInfo::decodeSubscriptions)
+                                .stream()
+                                .filter(subscription -> !subscription.topic().startsWith(Names.RETRY))
+                                .map(GroupChecks::text)
+                                .collect(Collectors.toCollection(TreeSet::new)));
+        Set<Set<String>> distinct = new LinkedHashSet<>(members.value().values());
+        if (distinct.size() > 1) {
+            return List.of(new Finding(
+                    Check.MIXED_SUBSCRIPTIONS, group, "members subscribe differently: " + distinct, SAME_SUBSCRIPTION));
+        }
+        return members.failures().stream()
+                .map(failure -> new Finding(
+                        Check.NOT_CHECKED,
+                        group,
+                        "client " + failure.target() + " did not report its subscriptions",
+                        "check that the consumer is responsive"))
+                .toList();
+    }
+
+    private static String text(Subscription subscription) {
+        return subscription.topic() + " "
+                + (subscription.tags().isEmpty() ? subscription.expression() : String.join("||", subscription.tags()));
+    }
+}

@@ -1,0 +1,162 @@
+package io.pharos.admin.internal.drain;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.drain.Blocker.Kind;
+import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.CollectConsumerStatus;
+import io.pharos.protocol.broker.ConsumerConnections;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the messages on a draining broker that some group has not consumed. */
+final class ConsumerBacklog {
+    private final BrokerClient broker;
+    private final DrainOptions options;
+
+    /** An offline group may have offsets only on other brokers. Each of them is read once. */
+    private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
+
+    ConsumerBacklog(BrokerClient broker, DrainOptions options) {
+        this.broker = broker;
+        this.options = options;
+    }
+
+    /**
+     * Compares consumer offsets with queue ends.
+     *
+     * @param queues what must have been consumed, by topic
+     * @param warnings receives what stays behind without blocking the drain
+     */
+    List<Blocker> find(GroupState groups, Map<String, List<QueueRange>> queues, List<String> warnings) {
+        List<Blocker> blockers = new ArrayList<>(readPeers());
+        Map<String, Set<String>> groupsByTopic = new HashMap<>();
+        Stream.concat(
+                        groups.subscriptions().stream(),
+                        subscriptionsByPeer.values().stream().flatMap(Set::stream))
+                .filter(key -> !ResourceNames.isSystemGroup(key.group()))
+                .forEach(key -> groupsByTopic
+                        .computeIfAbsent(key.topic(), absent -> new TreeSet<>())
+                        .add(key.group()));
+        queues.forEach((topic, ranges) -> {
+            long stored = lag(ranges, Map.of());
+            if (stored == 0 || BrokerSnapshot.isStaging(topic)) {
+                return;
+            }
+            Set<String> consumers = new TreeSet<>(groupsByTopic.getOrDefault(topic, Set.of()));
+            if (topic.startsWith(Names.RETRY) && groups.groups().contains(topic.substring(Names.RETRY.length()))) {
+                consumers.add(topic.substring(Names.RETRY.length()));
+            }
+            if (options.ignoredTopics().contains(topic)) {
+                warnings.add("ignored: topic " + topic);
+            } else if (!consumers.isEmpty()) {
+                for (String group : consumers) {
+                    groupLag(groups, new GroupTopic(group, topic), ranges)
+                            .ifPresent(
+                                    options.ignoredGroups().contains(group)
+                                            ? ignored -> warnings.add(
+                                                    "ignored: " + ignored.subject() + " has unconsumed messages")
+                                            : blockers::add);
+                }
+            } else if (topic.startsWith(Names.DEAD_LETTERS)) {
+                DeadLetters.Count dead = DeadLetters.count(broker.name(), topic, ranges, groups.offsets());
+                if (dead.pending() > 0) {
+                    warnings.add(dead.pending() + " dead letters stay on the broker; see 'pharos dlq list "
+                            + dead.group() + "'");
+                }
+            } else if (!ResourceNames.isSystemTopic(topic, broker.ref())) {
+                blockers.add(Blocker.of(
+                        Kind.UNCONSUMED,
+                        "topic " + topic,
+                        stored,
+                        stored + " messages and no consumer group; consume them, or use --ignore-topic " + topic));
+            }
+        });
+        return blockers;
+    }
+
+    private List<Blocker> readPeers() {
+        List<BrokerClient> unread = new Discovery(broker.client())
+                .brokers().value().stream()
+                        .filter(peer -> peer.ref().cluster().equals(broker.ref().cluster())
+                                && !peer.name().equals(broker.name())
+                                && !subscriptionsByPeer.containsKey(peer.name()))
+                        .toList();
+        Partial<Map<BrokerClient, OffsetTable>> tables = broker.client().gather(unread, BrokerClient::offsets);
+        tables.value()
+                .forEach((peer, table) -> subscriptionsByPeer.put(
+                        peer.name(), Set.copyOf(table.entries().keySet())));
+        return tables.failures().stream()
+                .map(failure -> Blocker.unchecked("groups of " + failure.target(), failure.detail()))
+                .toList();
+    }
+
+    private Optional<Blocker> groupLag(GroupState groups, GroupTopic key, List<QueueRange> ranges) {
+        String subject = "group " + key.group() + " on " + key.topic();
+        ConsumerConnections members = groups.online().get(key.group());
+        long lag;
+        try {
+            lag = members != null && groups.isBroadcasting(key.group())
+                    ? broadcastLag(key, members, ranges)
+                    : lag(ranges, groups.offsets().entries().getOrDefault(key, Map.of()));
+        } catch (AdminException failure) {
+            return Optional.of(Blocker.unchecked(subject, failure.getMessage()));
+        }
+        String hint = "";
+        if (members == null) {
+            hint = "; the group is offline: start it, or use --ignore-group " + key.group();
+        } else if (!members.subscriptions().containsKey(key.topic())) {
+            hint = "; no member subscribes to the topic: 'pharos group reset' can skip them";
+        }
+        return lag == 0
+                ? Optional.empty()
+                : Optional.of(Blocker.of(Kind.LAG, subject, lag, lag + " unconsumed" + hint));
+    }
+
+    /** The lag of the slowest member. Broadcasting consumers keep their own offsets. */
+    private long broadcastLag(GroupTopic key, ConsumerConnections members, List<QueueRange> ranges) {
+        Collection<SortedMap<MessageQueue, Long>> reports = broker.read(
+                        new CollectConsumerStatus(key.topic(), key.group(), null), CollectConsumerStatus.Answer::decode)
+                .offsets()
+                .values();
+        if (reports.size() < members.connections().size()) {
+            throw AdminException.rejected("only " + reports.size() + " of "
+                    + members.connections().size() + " broadcasting consumers reported their offsets");
+        }
+        long max = 0;
+        for (Map<MessageQueue, Long> report : reports) {
+            Map<Integer, Long> offsets = new HashMap<>();
+            report.forEach((queue, offset) -> {
+                if (queue.brokerName().equals(broker.name()) && queue.topic().equals(key.topic())) {
+                    offsets.put(queue.queueId(), offset);
+                }
+            });
+            max = Math.max(max, lag(ranges, offsets));
+        }
+        return max;
+    }
+
+    private static long lag(List<QueueRange> ranges, Map<Integer, Long> offsets) {
+        return IntStream.range(0, ranges.size())
+                .mapToLong(queueId -> ranges.get(queueId).countFrom(offsets.getOrDefault(queueId, OffsetTable.NONE)))
+                .sum();
+    }
+}

@@ -1,0 +1,235 @@
+package io.pharos.admin.internal.drain;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.drain.Blocker.Kind;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.base.Clock;
+import io.pharos.protocol.frame.ResponseCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drains one broker. All durable state is on the servers, so a new instance on any host resumes an interrupted drain.
+ * Not thread-safe.
+ */
+public final class Drain {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final BrokerClient broker;
+    private final DrainOptions options;
+    private final StopWrite stopWrite;
+    private final ProducerWatch producers;
+    private final PendingMessages pending;
+    private final ConsumerBacklog backlog;
+    private final Handover handover;
+    private @Nullable BrokerSnapshot previous;
+
+    /**
+     * A snapshot with nothing pending, after which only handed-over messages have become due. Consumers need to reach
+     * only its queue ends: Apache RocketMQ keeps delivering such duplicates, so the lag might never be zero.
+     */
+    private @Nullable BrokerSnapshot cutoff;
+
+    public Drain(BrokerClient broker, DrainOptions options) {
+        this.broker = broker;
+        this.options = options;
+        stopWrite = new StopWrite(broker);
+        producers = new ProducerWatch(broker.client().clock(), options.quietPeriod());
+        pending = new PendingMessages(broker);
+        backlog = new ConsumerBacklog(broker, options);
+        handover = new Handover(broker);
+    }
+
+    /** Checks whether the drain may start. Changes nothing. */
+    public DrainPlan plan() {
+        Set<String> topics = broker.topics().keySet();
+        for (String topic : options.ignoredTopics()) {
+            if (!topics.contains(topic)) {
+                throw AdminException.notFound("topic", topic, topics, "see 'pharos topic list'");
+            }
+        }
+        options.ignoredGroups().forEach(group -> new GroupAdmin(broker.client()).describe(Scope.ALL, group));
+        return DrainPlan.check(broker);
+    }
+
+    /** Throws if the plan has problems and the drain is not forced. */
+    public void requireAllowed(DrainPlan plan) {
+        if (!plan.problems().isEmpty() && !options.force()) {
+            throw AdminException.rejected(
+                    "refused: " + String.join("; ", plan.problems()) + "; --force starts the drain anyway");
+        }
+    }
+
+    /** Drains until the broker is safe to stop or the deadline passes. Writes stay stopped in both cases. */
+    public DrainStatus run(Duration deadline, Consumer<DrainStatus> progress) throws InterruptedException {
+        requireAllowed(DrainPlan.check(broker));
+        return poll(this::step, DrainStatus::safeToStop, deadline, progress);
+    }
+
+    /** Returns the verdict without changing anything. Waits only while observation alone can still make it "safe". */
+    public DrainStatus status(Consumer<DrainStatus> progress) throws InterruptedException {
+        Predicate<DrainStatus> decided = status ->
+                status.safeToStop() || status.blockers().stream().anyMatch(blocker -> blocker.kind() != Kind.SETTLING);
+        return poll(this::inspect, decided, options.quietPeriod().plusSeconds(10), progress);
+    }
+
+    /** Checks once and changes nothing. The first check of an instance is never "safe". */
+    public DrainStatus inspect() {
+        return check(false);
+    }
+
+    /** Checks once, stops writes wherever they are possible, and hands over. Throws if a change is not permitted. */
+    public DrainStatus step() {
+        return check(true);
+    }
+
+    private DrainStatus poll(
+            Supplier<DrainStatus> check, Predicate<DrainStatus> done, Duration deadline, Consumer<DrainStatus> progress)
+            throws InterruptedException {
+        Clock clock = broker.client().clock();
+        long start = clock.monotonicNanos();
+        while (true) {
+            DrainStatus status = check.get();
+            long leftNanos = deadline.toNanos() - (clock.monotonicNanos() - start);
+            if (done.test(status) || leftNanos <= 0) {
+                return status;
+            }
+            progress.accept(status);
+            TimeUnit.NANOSECONDS.sleep(Math.min(leftNanos, POLL_INTERVAL.toNanos()));
+        }
+    }
+
+    private DrainStatus check(boolean act) {
+        List<Blocker> blockers = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        BrokerSnapshot snapshot;
+        RouteSnapshot routes;
+        try {
+            snapshot = BrokerSnapshot.read(broker);
+            routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
+            blockers.addAll(findBlockers(snapshot, routes, warnings));
+        } catch (AdminException failure) {
+            previous = null;
+            return result(List.of(Blocker.unchecked(broker.name(), failure.getMessage())), warnings);
+        }
+        Optional<String> orphans = DrainPlan.orphans(broker.ref(), snapshot.topics(), routes);
+        orphans.ifPresent(warnings::add);
+        // A restarted name server may know only this broker yet. Stopping writes then would fail every send.
+        if (act && (orphans.isEmpty() || options.force())) {
+            // Apache RocketMQ rejects send-backs while it is read-only, so its permission changes last.
+            if (!snapshot.isReadOnly() && (snapshot.runtime().supportsDrain() || blockers.isEmpty())) {
+                attempt(broker.name(), stopWrite::stopAtBroker, blockers);
+            }
+            List<String> open = routes.openNameServers();
+            for (String address : routes.writable().value().keySet()) {
+                attempt(address, () -> stopWrite.stopAtNameServer(address, open.contains(address)), blockers);
+            }
+        }
+        if (act && options.handover()) {
+            warnings.addAll(handover.run(snapshot, routes));
+        }
+        if (!snapshot.isReadOnly()) {
+            blockers.add(Blocker.of(
+                    Kind.WRITABLE,
+                    broker.name(),
+                    0,
+                    "brokerPermission allows writes"
+                            + (snapshot.runtime().supportsDrain()
+                                    ? ""
+                                    : "; the drain changes it last, so that send-backs succeed")));
+        }
+        return result(blockers, warnings);
+    }
+
+    private List<Blocker> findBlockers(BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {
+        BrokerSnapshot before = previous;
+        previous = snapshot;
+        NewMessages added = new NewMessages(Set.of(), false);
+        if (before != null
+                && before.runtime().bootMillis() == snapshot.runtime().bootMillis()) {
+            added = NewMessages.between(broker, before, snapshot);
+        } else {
+            producers.reset();
+        }
+        producers.observe(routes.isClosed(), added.producers());
+        List<Blocker> blockers = new ArrayList<>(writers(snapshot, routes));
+        List<Blocker> waiting = pending.find(snapshot);
+        blockers.addAll(waiting);
+        if (!added.onlyDeliveries() || !waiting.isEmpty()) {
+            cutoff = null;
+        }
+        if (cutoff == null && waiting.isEmpty() && snapshot.indexed() && snapshot.duplicates() > 0) {
+            cutoff = snapshot;
+        }
+        blockers.addAll(backlog.find(
+                snapshot.groups(), requireNonNullElse(cutoff, snapshot).queues(), warnings));
+        if (blockers.isEmpty() && !(snapshot.indexed() && added.onlyDeliveries())) {
+            blockers.add(Blocker.of(Kind.SETTLING, "final check", 0, "confirming that no more messages arrive"));
+        }
+
+        if (snapshot.duplicates() > 0) {
+            warnings.add(
+                    broker
+                            + " cannot drop the messages that were handed over: those that become due while it runs, also after a restart, are delivered twice");
+        }
+        return blockers;
+    }
+
+    /** Why a producer might still write. */
+    private List<Blocker> writers(BrokerSnapshot snapshot, RouteSnapshot routes) {
+        List<Blocker> blockers = new ArrayList<>();
+        routes.writable()
+                .failures()
+                .forEach(failure ->
+                        blockers.add(Blocker.unchecked("name server " + failure.target(), failure.detail())));
+        routes.openNameServers()
+                .forEach(address -> blockers.add(
+                        Blocker.of(Kind.WRITABLE, "name server " + address, 0, "routes producers to the broker")));
+        if (snapshot.runtime().rejectsProducers()) {
+            return blockers;
+        }
+        blockers.addAll(producers.lateProducers());
+        if (!snapshot.runtime().supportsDrain()) {
+            producers.remainingQuiet().ifPresent(blockers::add);
+            StopWrite.missingNameServers(broker.client(), snapshot.config())
+                    .ifPresent(missing -> blockers.add(Blocker.unchecked("name servers", missing)));
+        } else if (snapshot.isReadOnly()) {
+            blockers.add(new Blocker(
+                    Kind.SETTLING,
+                    "producers",
+                    0,
+                    snapshot.runtime().graceLeft().toSeconds(),
+                    "accepted until permissionGraceSeconds have passed"));
+        }
+        return blockers;
+    }
+
+    /** A failed change is retried at the next step, unless the caller lacks the permission for it. */
+    private static void attempt(String server, Runnable change, List<Blocker> blockers) {
+        try {
+            change.run();
+        } catch (AdminException failure) {
+            if (failure.hasCode(ResponseCode.NO_PERMISSION)) {
+                throw failure;
+            }
+            blockers.add(Blocker.of(Kind.WRITABLE, "stop-write at " + server, 0, failure.getMessage()));
+        }
+    }
+
+    private DrainStatus result(List<Blocker> blockers, List<String> warnings) {
+        return new DrainStatus(
+                broker.name(), blockers.isEmpty(), blockers, warnings, handover.moved(), handover.maxLateSeconds());
+    }
+}

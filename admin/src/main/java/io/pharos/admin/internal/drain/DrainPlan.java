@@ -1,0 +1,59 @@
+package io.pharos.admin.internal.drain;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The result of the check before a drain.
+ *
+ * @param problems reasons to refuse the drain
+ */
+public record DrainPlan(String broker, List<String> problems, List<String> warnings) {
+    private static final int MAX_NAMED_TOPICS = 100;
+
+    static DrainPlan check(BrokerClient broker) {
+        Map<String, TopicConfig> topics = broker.topics();
+        RouteSnapshot routes = RouteSnapshot.read(broker, topics.keySet());
+        if (routes.writable().value().isEmpty()) {
+            routes.writable().requireComplete();
+        }
+        List<String> problems = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        orphans(broker.ref(), topics, routes).ifPresent(problems::add);
+        routes.writable().failures().forEach(failure -> warnings.add(failure.detail()));
+        StopWrite.missingNameServers(broker.client(), broker.config())
+                .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
+        List<String> ordered = topics.values().stream()
+                .filter(topic ->
+                        topic.order() || "FIFO".equals(topic.attributes().get("message.type")))
+                .map(TopicConfig::name)
+                .toList();
+        if (!ordered.isEmpty()) {
+            warnings.add("ordered topics: " + Examples.of(ordered, MAX_NAMED_TOPICS)
+                    + ". Their keys move to other queues, so newer messages can overtake older ones; pause their producers, and remove "
+                    + broker + " from any ORDER_TOPIC_CONFIG entry");
+        }
+        return new DrainPlan(broker.name(), problems, warnings);
+    }
+
+    /** Describes the writable user topics that no other broker accepts. */
+    static Optional<String> orphans(BrokerRef broker, Map<String, TopicConfig> topics, RouteSnapshot routes) {
+        List<String> orphans = topics.values().stream()
+                .filter(topic -> Permissions.canWrite(topic.permission()) && topic.writeQueues() > 0)
+                .map(TopicConfig::name)
+                .filter(topic -> ResourceNames.isUserTopic(topic, broker) && routes.lacksAlternative(topic))
+                .toList();
+        return orphans.isEmpty()
+                ? Optional.empty()
+                : Optional.of("no other writable broker has these topics: " + Examples.of(orphans, MAX_NAMED_TOPICS)
+                        + ". Start another broker and run 'pharos broker copy-metadata " + broker + " OTHER'");
+    }
+}

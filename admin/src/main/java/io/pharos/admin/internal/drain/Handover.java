@@ -1,0 +1,145 @@
+package io.pharos.admin.internal.drain;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.BrokerRuntime;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.message.Resender;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.base.Clock;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Moves pending delayed messages to other brokers. A message is released on the draining broker only after another
+ * broker has stored it, so an interruption can duplicate one batch but loses nothing.
+ */
+final class Handover {
+    /** Shorter delays end before a drain can. */
+    private static final Duration MIN_DELAY = Duration.ofSeconds(10);
+
+    /** After this time the drain checks its deadline and reports progress. */
+    private static final Duration TIME_SLICE = Duration.ofSeconds(3);
+
+    private final BrokerClient source;
+    private final Clock clock;
+    private final Map<BrokerClient, DelayLevels> targetLevels = new HashMap<>();
+    private boolean markerGroupExists;
+    private long moved;
+    private long maxLateMillis;
+
+    Handover(BrokerClient source) {
+        this.source = source;
+        this.clock = source.client().clock();
+    }
+
+    long moved() {
+        return moved;
+    }
+
+    long maxLateSeconds() {
+        return (maxLateMillis + 999) / 1000;
+    }
+
+    /** Moves messages for one time slice, and returns why some levels are stuck. */
+    List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes) {
+        long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
+        targetLevels.clear();
+        List<String> problems = new ArrayList<>();
+        for (DelayQueue queue : snapshot.delayQueues()) {
+            if (queue.pending() > 0 && queue.delay().compareTo(MIN_DELAY) > 0) {
+                try {
+                    moveLevel(queue, routes, deadline);
+                } catch (AdminException failure) {
+                    problems.add("handover of delay level " + queue.level() + " failed: " + failure.getMessage());
+                }
+            }
+        }
+        return problems;
+    }
+
+    private void moveLevel(DelayQueue queue, RouteSnapshot routes, long deadlineNanos) {
+        BrokerRuntime runtime = source.runtime();
+        long readNanos = clock.monotonicNanos();
+        long next = Math.max(queue.start(), runtime.delayOffset(queue.level()));
+        // If releasing is not possible, fail before making copies that every attempt would repeat.
+        release(runtime, queue, next);
+        QueueCursor cursor = queue.cursor(source, next);
+        while (cursor.hasNext() && clock.monotonicNanos() - deadlineNanos < 0) {
+            try {
+                for (MessageRecord record : cursor.next()) {
+                    long now = runtime.nowMillis() + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
+                    copy(record, queue.remaining(record.storeMillis(), now), routes);
+                    next = record.queueOffset() + 1;
+                }
+                next = cursor.offset();
+            } finally {
+                release(runtime, queue, next);
+            }
+        }
+    }
+
+    private void copy(MessageRecord record, Duration remaining, RouteSnapshot routes) {
+        String topic = requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
+        List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
+        Collections.rotate(candidates, (int) moved);
+        for (BrokerRef candidate : candidates) {
+            BrokerClient target = new BrokerClient(source.client(), candidate);
+            DelayLevels levels = targetLevels.computeIfAbsent(target, BrokerClient::delayLevels);
+            Optional<Integer> level = shortestLevelCovering(levels, remaining);
+            if (level.isPresent()) {
+                Resender.send(target, topic, record, level.get(), record.reconsumeTimes());
+                moved++;
+                // The source's clock is known to within a second.
+                maxLateMillis = Math.max(
+                        maxLateMillis,
+                        levels.delay(level.get())
+                                .minus(remaining)
+                                .plusSeconds(1)
+                                .toMillis());
+                return;
+            }
+        }
+        throw AdminException.rejected(
+                candidates.isEmpty()
+                        ? "no other writable broker has topic " + topic + "; run 'pharos broker copy-metadata'"
+                        : "no other broker has a delay level that is long enough; extend its messageDelayLevel");
+    }
+
+    /** The levels of a broker need not be sorted. */
+    static Optional<Integer> shortestLevelCovering(DelayLevels levels, Duration remaining) {
+        return IntStream.rangeClosed(1, levels.count())
+                .boxed()
+                .filter(level -> levels.delay(level).compareTo(remaining) >= 0)
+                .min(Comparator.comparing(levels::delay));
+    }
+
+    /** Pharos drops the messages before an offset. Apache RocketMQ cannot, so a consumer offset marks them. */
+    private void release(BrokerRuntime runtime, DelayQueue queue, long offset) {
+        if (runtime.supportsDrain()) {
+            source.call(new SkipDelayedMessages(queue.level(), offset));
+            return;
+        }
+        if (!markerGroupExists) {
+            source.putGroup(GroupConfig.of(ResourceNames.HANDOVER_GROUP));
+            markerGroupExists = true;
+        }
+        source.commit(ResourceNames.HANDOVER_GROUP, DelayLevels.TOPIC, queue.level() - 1, offset);
+    }
+}

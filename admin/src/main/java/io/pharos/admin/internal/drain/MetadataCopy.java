@@ -1,0 +1,119 @@
+package io.pharos.admin.internal.drain;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Prepares a broker to replace another. Topics, groups and offsets that the target already has stay as they are. */
+public final class MetadataCopy {
+    private final BrokerClient source;
+    private final BrokerClient target;
+    private final List<Outcome> failures = new ArrayList<>();
+
+    /** The topics and groups that were created, and the topics that the target has with other settings. */
+    public record Copied(List<String> topics, List<String> groups, List<String> differingTopics) {}
+
+    private MetadataCopy(BrokerClient source, BrokerClient target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    /** With {@code dryRun}, only reports what would be created. */
+    public static Partial<Copied> copy(BrokerClient source, BrokerClient target, boolean dryRun) {
+        if (source.name().equals(target.name())) {
+            throw AdminException.invalid("the source and the target are the same broker");
+        }
+        return new MetadataCopy(source, target).run(dryRun);
+    }
+
+    private Partial<Copied> run(boolean dryRun) {
+        GroupTable groupTable = source.groupTable();
+        Map<String, GroupConfig> groups = new TreeMap<>(groupTable.groups());
+        groups.keySet().removeIf(ResourceNames::isSystemGroup);
+        groups.keySet().removeAll(target.groups().keySet());
+        Map<String, TopicConfig> existing = target.topics();
+        Map<String, TopicConfig> topics = new TreeMap<>(source.topics());
+        topics.keySet().removeIf(topic -> ResourceNames.isSystemTopic(topic, source.ref()));
+        List<String> differing = topics.values().stream()
+                .filter(topic -> !existing.getOrDefault(topic.name(), topic).equals(topic))
+                .map(TopicConfig::name)
+                .toList();
+        topics.keySet().removeAll(existing.keySet());
+        if (dryRun) {
+            return new Partial<>(
+                    new Copied(List.copyOf(topics.keySet()), List.copyOf(groups.keySet()), differing), List.of());
+        }
+        // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
+        List<String> createdGroups = createAll(groups, target::putGroup);
+        List<String> createdTopics = createAll(topics, target::putTopic);
+        copySubscriptionState(groupTable);
+        return new Partial<>(new Copied(createdTopics, createdGroups, differing), failures);
+    }
+
+    private <T> List<String> createAll(Map<String, T> configs, Consumer<T> create) {
+        Map<String, Optional<String>> errors = target.client().map(configs.keySet(), name -> {
+            try {
+                create.accept(requireNonNull(configs.get(name)));
+                return Optional.empty();
+            } catch (AdminException failure) {
+                if (failure.kind() == AdminException.Kind.UNREACHABLE || failure.hasCode(ResponseCode.NO_PERMISSION)) {
+                    throw failure;
+                }
+                return Optional.of(failure.getMessage());
+            }
+        });
+        List<String> created = new ArrayList<>();
+        errors.forEach((name, error) ->
+                error.ifPresentOrElse(cause -> failures.add(new Outcome(name, false, cause)), () -> created.add(name)));
+        return created;
+    }
+
+    /** Without an offset, a group that starts from the latest message would skip what reaches the target before it does. */
+    private void copySubscriptionState(GroupTable sourceGroups) {
+        Map<String, TopicConfig> topics = target.topics();
+        Set<String> groups = target.groups().keySet();
+        sourceGroups
+                .forbidden()
+                .forEach((group, byTopic) -> byTopic.forEach((topic, bits) -> {
+                    if ((bits & Permission.READ) != 0 && groups.contains(group) && topics.containsKey(topic)) {
+                        target.call(new GroupForbidden(group, topic, false));
+                    }
+                }));
+        OffsetTable offsets = target.offsets();
+        for (GroupTopic key : source.offsets().entries().keySet()) {
+            TopicConfig topic = topics.get(key.topic());
+            if (topic != null && groups.contains(key.group()) && !ResourceNames.isSystemGroup(key.group())) {
+                List<QueueRange> queues = target.ranges(topic);
+                for (int queueId = 0; queueId < topic.readQueues(); queueId++) {
+                    if (offsets.get(key.group(), key.topic(), queueId) == OffsetTable.NONE) {
+                        target.commit(
+                                key.group(),
+                                key.topic(),
+                                queueId,
+                                queues.get(queueId).min());
+                    }
+                }
+            }
+        }
+    }
+}

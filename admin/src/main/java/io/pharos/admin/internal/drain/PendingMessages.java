@@ -1,0 +1,99 @@
+package io.pharos.admin.internal.drain;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.drain.Blocker.Kind;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the messages that a broker has yet to deliver to their topics: delayed, timer, half and popped messages. */
+final class PendingMessages {
+    private static final String TRANSACTION_GROUP = "CID_RMQ_SYS_TRANS";
+    private static final String REVIVE_GROUP = "CID_RMQ_SYS_REVIVE_GROUP";
+
+    /** Apache RocketMQ features that keep pending messages where no request can count them. */
+    private static final List<String> OPAQUE_FEATURES =
+            List.of("timerRocksDBEnable", "transRocksDBEnable", "popConsumerKVServiceEnable", "enableLmq");
+
+    private final BrokerClient broker;
+    private final PendingTimers timers;
+
+    PendingMessages(BrokerClient broker) {
+        this.broker = broker;
+        this.timers = new PendingTimers(broker);
+    }
+
+    List<Blocker> find(BrokerSnapshot snapshot) {
+        List<Blocker> blockers = new ArrayList<>();
+        delayed(snapshot).ifPresent(blockers::add);
+        timers.find(snapshot).ifPresent(blockers::add);
+        long half = 0;
+        List<QueueRange> halfQueues = snapshot.queuesOf(BrokerSnapshot.HALF_TOPIC);
+        for (int queueId = 0; queueId < halfQueues.size(); queueId++) {
+            half += halfQueues
+                    .get(queueId)
+                    .countFrom(snapshot.groups().offsets().get(TRANSACTION_GROUP, BrokerSnapshot.HALF_TOPIC, queueId));
+        }
+        if (half > 0) {
+            blockers.add(Blocker.of(
+                    Kind.TRANSACTION,
+                    "transactions",
+                    half,
+                    half + " half messages await the transaction check; keep their producers online"));
+        }
+        if (snapshot.queues().keySet().stream()
+                .anyMatch(
+                        topic -> topic.startsWith(BrokerSnapshot.REVIVE_PREFIX) && hasPopCheckpoint(snapshot, topic))) {
+            blockers.add(Blocker.of(Kind.POP, "pop consumers", 0, "popped messages may still be redelivered"));
+        }
+        if (!snapshot.runtime().supportsDrain()) {
+            OPAQUE_FEATURES.stream()
+                    .filter(snapshot.config()::isTrue)
+                    .forEach(key -> blockers.add(
+                            Blocker.unchecked(key, "the broker does not report the messages that this feature holds")));
+        }
+        return blockers;
+    }
+
+    private Optional<Blocker> delayed(BrokerSnapshot snapshot) {
+        long count = 0;
+        long secondsLeft = 0;
+        for (DelayQueue queue : snapshot.delayQueues()) {
+            if (queue.pending() > 0) {
+                count += queue.pending();
+                for (MessageRecord last : queue.cursor(broker, queue.end() - 1).next()) {
+                    secondsLeft = Math.max(
+                            secondsLeft,
+                            queue.remaining(
+                                            last.storeMillis(),
+                                            snapshot.runtime().nowMillis())
+                                    .toSeconds());
+                }
+            }
+        }
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(new Blocker(
+                        Kind.DELAYED, "delayed messages", count, secondsLeft, count + " pending, including retries"));
+    }
+
+    /** The revive offset is that of the last processed checkpoint; the acknowledgements after it never advance it. */
+    private boolean hasPopCheckpoint(BrokerSnapshot snapshot, String topic) {
+        for (int queueId = 0; queueId < snapshot.queuesOf(topic).size(); queueId++) {
+            long start = snapshot.groups().offsets().get(REVIVE_GROUP, topic, queueId) + 1;
+            QueueCursor cursor = new QueueCursor(broker, topic, queueId, start, snapshot.maxOffset(topic, queueId));
+            while (cursor.hasNext()) {
+                if (cursor.next().stream()
+                        .anyMatch(record ->
+                                "ck".equals(MessageProperties.get(record.properties(), MessageProperties.TAGS)))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

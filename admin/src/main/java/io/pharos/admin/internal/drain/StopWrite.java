@@ -1,0 +1,115 @@
+package io.pharos.admin.internal.drain;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.namesrv.AddWritePermission;
+import io.pharos.protocol.namesrv.WipeWritePermission;
+import io.pharos.protocol.route.Permission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stops and resumes writes to a broker. Every step is idempotent. */
+public final class StopWrite {
+    private static final String REASON = "drain";
+
+    private final BrokerClient broker;
+    private final AdminClient client;
+    private final FenceAdmin fences;
+
+    public StopWrite(BrokerClient broker) {
+        this.broker = broker;
+        this.client = broker.client();
+        this.fences = new FenceAdmin(client);
+    }
+
+    /** The brokers that are read-only, at the broker or on any name server. */
+    public static Partial<List<BrokerClient>> stoppedBrokers(AdminClient client) {
+        return new Discovery(client)
+                .query(Scope.ALL, broker -> {
+                    RouteSnapshot routes = RouteSnapshot.read(broker, List.of(ResourceNames.SELF_TEST_TOPIC));
+                    return !Permissions.canWrite(broker.permission())
+                            || routes.openNameServers().size()
+                                    < routes.writable().value().size();
+                })
+                .map(all -> all.entrySet().stream()
+                        .filter(Map.Entry::getValue)
+                        .map(Map.Entry::getKey)
+                        .toList());
+    }
+
+    void stopAtBroker() {
+        setPermission(Permission.withoutWrite(broker.permission()));
+    }
+
+    /** Sets a durable fence. Apache RocketMQ's name server has none, and its stop-write must be repeated when it wears off. */
+    void stopAtNameServer(String address, boolean routesAreWritable) {
+        Optional<List<FenceAdmin.Fence>> current = fences.fencesOf(address);
+        if (current.isEmpty()) {
+            if (routesAreWritable) {
+                client.call(address, new WipeWritePermission(broker.name()));
+            }
+        } else if (current.get().stream()
+                .noneMatch(fence -> fence.isOn(broker.name(), null) && fence.expires() == null)) {
+            client.call(address, new SetFence(null, broker.name(), null, REASON, null));
+        }
+    }
+
+    /** Undoes a drain. Read-only topics and fences on single topics stay as they are. */
+    public List<Outcome> resume() {
+        // The broker goes first, so that no producer is routed to a broker that rejects it.
+        int permission = broker.permission();
+        if (Permissions.canWrite(permission)
+                && !RouteSnapshot.read(broker, List.of(ResourceNames.SELF_TEST_TOPIC))
+                        .openNameServers()
+                        .containsAll(apacheNameServers())) {
+            // Only a changed registration restores each topic's own permission there.
+            stopAtBroker();
+        }
+        setPermission(permission | Permission.WRITE);
+        List<Outcome> outcomes = new ArrayList<>(List.of(new Outcome(broker.name(), true, "accepts writes")));
+        outcomes.addAll(client.apply(client.nameServers(), address -> {
+            if (fences.fencesOf(address).isEmpty()) {
+                return "routes follow the broker's registration";
+            }
+            client.call(address, new AddWritePermission(broker.name()));
+            return "fence lifted";
+        }));
+        return outcomes;
+    }
+
+    private List<String> apacheNameServers() {
+        return client.gather(client.nameServers(), fences::fencesOf).value().entrySet().stream()
+                .filter(entry -> entry.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Compares counts, because the broker may know the same name servers by other addresses. */
+    static Optional<String> missingNameServers(AdminClient client, KeyValues brokerConfig) {
+        String configured = brokerConfig.values().getOrDefault("namesrvAddr", "");
+        long count = Stream.of(configured.split(";", -1))
+                .filter(address -> !address.isBlank())
+                .distinct()
+                .count();
+        return count > client.nameServers().size()
+                ? Optional.of("the broker registers with " + count + " name servers (" + configured
+                        + "); give all of them with -n")
+                : Optional.empty();
+    }
+
+    private void setPermission(int permission) {
+        broker.updateConfig(Map.of(BrokerClient.PERMISSION_KEY, Integer.toString(permission)));
+    }
+}

@@ -1,0 +1,230 @@
+package io.pharos.admin.internal.group;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.GroupTopic;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.ClientConnection;
+import io.pharos.protocol.broker.ConsumerConnections;
+import io.pharos.protocol.broker.DeleteGroup;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, describes, creates and deletes consumer groups. */
+public final class GroupAdmin {
+    private final AdminClient client;
+    private final Discovery discovery;
+
+    public GroupAdmin(AdminClient client) {
+        this.client = client;
+        this.discovery = new Discovery(client);
+    }
+
+    /**
+     * A group across brokers.
+     *
+     * @param lag unconsumed messages; null if a server did not respond or the group is broadcasting
+     * @param findings stuck queues, duplicate client ids and mixed subscriptions, as Pharos brokers report them
+     */
+    public record Group(
+            String name,
+            boolean broadcasting,
+            @Nullable Long lag,
+            List<ClientConnection> members,
+            Map<String, String> subscriptions,
+            List<QueueLag> queues,
+            List<String> findings) {}
+
+    /** A group's position in a queue. {@code offset} is null if it has committed none. */
+    public record QueueLag(
+            String topic,
+            String broker,
+            int queueId,
+            @Nullable Long offset,
+            long maxOffset,
+            long lag) {}
+
+    /** A line of the group list. */
+    public record Summary(
+            String name, int members, @Nullable Long lag, int findings, List<String> topics) {}
+
+    private record BrokerView(GroupState state, Map<String, List<QueueLag>> queuesByGroup) {}
+
+    /** Lists user groups; with {@code all}, also system groups. */
+    public Partial<List<Summary>> list(Scope scope, boolean all) {
+        return read(scope, group -> all || !ResourceNames.isSystemGroup(group))
+                .map(groups -> groups.stream().map(GroupAdmin::summary).toList());
+    }
+
+    public Partial<Group> describe(Scope scope, String group) {
+        ResourceNames.checkGroup(group);
+        Partial<List<Group>> found = read(scope, group::equals);
+        if (found.value().isEmpty()) {
+            found.requireComplete();
+            List<String> known = discovery.query(scope, BrokerClient::groups).value().values().stream()
+                    .flatMap(groups -> groups.keySet().stream())
+                    .toList();
+            throw AdminException.notFound("group", group, known, "see 'pharos group list'");
+        }
+        return found.map(groups -> groups.get(0));
+    }
+
+    /** Creates the group where it is missing. Fails on a broker that has it with another retry limit. */
+    public List<Outcome> create(Scope scope, String group, @Nullable Integer maxRetries) {
+        ResourceNames.checkGroup(group);
+        if (maxRetries != null && maxRetries < 0) {
+            throw AdminException.invalid("the number of retries must not be negative");
+        }
+        Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
+        scope.requireOneCluster(tables);
+        return discovery.change(tables, (broker, groups) -> {
+            GroupConfig existing = groups.get(group);
+            if (existing == null) {
+                GroupConfig defaults = GroupConfig.of(group);
+                broker.putGroup(defaults, requireNonNullElse(maxRetries, defaults.retryMaxTimes()));
+                return "created";
+            }
+            if (maxRetries != null && maxRetries != existing.retryMaxTimes()) {
+                throw AdminException.rejected("already exists with " + existing.retryMaxTimes() + " retries");
+            }
+            return "already exists";
+        });
+    }
+
+    /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
+    public List<Outcome> delete(@Nullable String cluster, String group) {
+        ResourceNames.checkGroup(group);
+        if (ResourceNames.isSystemGroup(group)) {
+            throw AdminException.rejected("a system group cannot be deleted");
+        }
+        Scope scope = new Scope(cluster, List.of());
+        Partial<Group> described = describe(scope, group);
+        described.requireComplete();
+        if (!described.value().members().isEmpty()) {
+            throw AdminException.rejected("group " + group + " has online members; stop them first");
+        }
+        Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
+        scope.requireOneCluster(tables);
+        List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
+        List<Outcome> outcomes = new ArrayList<>(discovery.change(tables, (broker, topics) -> {
+            ownTopics.stream()
+                    .filter(topics::containsKey)
+                    .forEach(topic -> broker.call(new DeleteTopicInBroker(topic)));
+            broker.call(new DeleteGroup(group, true));
+            return "deleted";
+        }));
+        if (outcomes.stream().allMatch(Outcome::ok)) {
+            outcomes.addAll(client.apply(client.nameServers(), address -> {
+                ownTopics.forEach(topic -> client.call(address, new DeleteTopic(topic, cluster)));
+                return "retry and dead-letter routes deleted";
+            }));
+        }
+        return outcomes;
+    }
+
+    private Partial<List<Group>> read(Scope scope, Predicate<String> selected) {
+        Partial<Map<BrokerClient, BrokerView>> views = discovery.query(scope, broker -> view(broker, selected));
+        return views.map(all -> all.values().stream()
+                .flatMap(view -> view.state().groups().stream())
+                .distinct()
+                .sorted()
+                .map(group -> merge(group, all, views.failures().isEmpty()))
+                .toList());
+    }
+
+    private BrokerView view(BrokerClient broker, Predicate<String> selected) {
+        GroupState state = GroupState.read(broker, selected);
+        Set<GroupTopic> subscriptions = state.subscriptions();
+        Map<String, TopicConfig> topics = broker.topics();
+        Map<String, List<QueueRange>> ranges = client.map(
+                subscriptions.stream()
+                        .map(GroupTopic::topic)
+                        .distinct()
+                        .filter(topics::containsKey)
+                        .toList(),
+                topic -> broker.ranges(requireNonNull(topics.get(topic))));
+        Map<String, List<QueueLag>> queuesByGroup = new HashMap<>();
+        for (GroupTopic key : subscriptions) {
+            List<QueueRange> queues = ranges.getOrDefault(key.topic(), List.of());
+            for (int queueId = 0; queueId < queues.size(); queueId++) {
+                long offset = state.offsets().get(key.group(), key.topic(), queueId);
+                QueueRange range = queues.get(queueId);
+                queuesByGroup
+                        .computeIfAbsent(key.group(), absent -> new ArrayList<>())
+                        .add(new QueueLag(
+                                key.topic(),
+                                broker.name(),
+                                queueId,
+                                offset < 0 ? null : offset,
+                                range.max(),
+                                range.countFrom(offset)));
+            }
+        }
+        return new BrokerView(state, queuesByGroup);
+    }
+
+    private static Group merge(String group, Map<BrokerClient, BrokerView> views, boolean complete) {
+        Map<String, List<ClientConnection>> byClientId = new TreeMap<>();
+        Map<String, String> subscriptions = new TreeMap<>();
+        List<QueueLag> queues = new ArrayList<>();
+        List<String> findings = new ArrayList<>();
+        views.forEach((broker, view) -> {
+            queues.addAll(view.queuesByGroup().getOrDefault(group, List.of()));
+            ConsumerConnections online = view.state().online().get(group);
+            if (online != null) {
+                // A member connects to every broker, but two connections to one broker are two members.
+                byClientId.putAll(online.connections().stream()
+                        .collect(Collectors.groupingBy(member -> String.valueOf(member.clientId()))));
+                online.subscriptions()
+                        .forEach((topic, subscription) -> subscriptions.put(topic, subscription.expression()));
+                online.findings().forEach(finding -> findings.add(broker.name() + ": " + finding));
+            }
+        });
+        queues.sort(Comparator.comparing(QueueLag::topic));
+        boolean broadcasting =
+                views.values().stream().anyMatch(view -> view.state().isBroadcasting(group));
+        Long lag = complete && !broadcasting
+                ? queues.stream().mapToLong(QueueLag::lag).sum()
+                : null;
+        List<ClientConnection> members =
+                byClientId.values().stream().flatMap(List::stream).toList();
+        return new Group(group, broadcasting, lag, members, subscriptions, broadcasting ? List.of() : queues, findings);
+    }
+
+    private static Summary summary(Group group) {
+        List<String> topics = Stream.concat(
+                        group.queues().stream().map(QueueLag::topic), group.subscriptions().keySet().stream())
+                .filter(topic -> !topic.startsWith(Names.RETRY))
+                .distinct()
+                .toList();
+        return new Summary(
+                group.name(),
+                group.members().size(),
+                group.lag(),
+                group.findings().size(),
+                topics);
+    }
+}

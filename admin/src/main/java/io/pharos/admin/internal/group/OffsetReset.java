@@ -1,0 +1,134 @@
+package io.pharos.admin.internal.group;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.TopicConfig;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A planned reset of a group's offsets in one topic, which can be previewed before it is applied. */
+public final class OffsetReset {
+    private static final int ALL_QUEUES = -1;
+    private static final long LATEST = -1;
+
+    private final Discovery discovery;
+    private final String group;
+    private final String topic;
+    private final @Nullable Instant time;
+    private final Map<BrokerClient, List<Move>> moves;
+
+    /**
+     * The change in one queue.
+     *
+     * @param from null if the group has no offset there
+     * @param redelivered messages that the group receives again
+     * @param skipped messages that the group never receives
+     */
+    public record Move(String broker, int queueId, @Nullable Long from, long to, long redelivered, long skipped) {}
+
+    /**
+     * Plans a reset without changing anything. Throws unless every server responds.
+     *
+     * @param time the group resumes at the first message stored at or after it; null for the end of each queue
+     */
+    public OffsetReset(AdminClient client, Scope scope, String group, String topic, @Nullable Instant time) {
+        this.discovery = new Discovery(client);
+        this.group = group;
+        this.topic = topic;
+        this.time = time;
+        ResourceNames.checkTopic(topic);
+        if (new GroupAdmin(client).describe(scope, group).value().broadcasting()) {
+            throw AdminException.rejected("group " + group + " is broadcasting: its members keep their own offsets");
+        }
+        Partial<Map<BrokerClient, TopicConfig>> found = new TopicAdmin(client).locate(scope, topic);
+        found.requireComplete();
+        this.moves = client.map(
+                found.value().keySet(),
+                broker -> plan(broker, requireNonNull(found.value().get(broker))));
+    }
+
+    public List<Move> preview() {
+        return moves.values().stream().flatMap(List::stream).toList();
+    }
+
+    public List<Outcome> apply() {
+        return discovery.change(new Partial<>(moves, List.of()), this::applyTo);
+    }
+
+    private List<Move> plan(BrokerClient broker, TopicConfig config) {
+        OffsetTable offsets = broker.offsets();
+        List<QueueRange> ranges = broker.ranges(config);
+        List<Move> planned = new ArrayList<>();
+        for (int queueId = 0; queueId < config.readQueues(); queueId++) {
+            QueueRange range = ranges.get(queueId);
+            long from = offsets.get(group, topic, queueId);
+            long to = time == null ? range.max() : firstOffsetAt(broker, queueId, range, time);
+            long distance = to - Math.max(from, range.min());
+            planned.add(new Move(
+                    broker.name(), queueId, from < 0 ? null : from, to, Math.max(0, -distance), Math.max(0, distance)));
+        }
+        return planned;
+    }
+
+    /** Apache RocketMQ 4.9 returns the nearest message, which may be an earlier one, so the result is refined here. */
+    private long firstOffsetAt(BrokerClient broker, int queueId, QueueRange range, Instant start) {
+        if (!start.isAfter(Instant.EPOCH)) {
+            return range.min();
+        }
+        QueueCursor cursor = new QueueCursor(
+                broker, topic, queueId, broker.offsetAt(topic, queueId, start.minusMillis(1)), range.max());
+        while (cursor.hasNext()) {
+            for (MessageRecord record : cursor.next()) {
+                if (record.storeMillis() >= start.toEpochMilli()) {
+                    return record.queueOffset();
+                }
+            }
+        }
+        return range.max();
+    }
+
+    private String applyTo(BrokerClient broker, List<Move> planned) {
+        if (!broker.groups().containsKey(group)) {
+            broker.putGroup(GroupConfig.of(group));
+        }
+        long millis = time == null ? LATEST : time.toEpochMilli();
+        if (resetsOnServer(broker)) {
+            planned.forEach(move ->
+                    broker.call(new InvokeBrokerToResetOffset(group, topic, move.queueId(), move.to(), millis, true)));
+        } else if (broker.members(group).isEmpty()) {
+            planned.forEach(move -> broker.commit(group, topic, move.queueId(), move.to()));
+        } else {
+            broker.call(new InvokeBrokerToResetOffset(group, topic, ALL_QUEUES, null, millis, true));
+            return "reset sent to the online consumers";
+        }
+        return planned.size() + " queues reset";
+    }
+
+    /** Apache RocketMQ 4.9 can only forward a reset, by time, to online consumers. */
+    private static boolean resetsOnServer(BrokerClient broker) {
+        KeyValues config = broker.config();
+        String key = "useServerSideResetOffset";
+        return config.has(key)
+                ? config.isTrue(key)
+                : broker.runtime().stats().get("brokerVersionDesc", version -> !version.startsWith("V4"));
+    }
+}

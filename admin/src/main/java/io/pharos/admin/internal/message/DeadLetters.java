@@ -1,0 +1,156 @@
+package io.pharos.admin.internal.message;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.OffsetTable;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Lists dead letters and resends them to their group's retry topic, so that no other group receives them again. A queue
+ * cannot drop single messages, so the offsets of {@link ResourceNames#RESEND_GROUP} mark what has been resent.
+ */
+public final class DeadLetters {
+
+    private final Discovery discovery;
+
+    public DeadLetters(AdminClient client) {
+        this.discovery = new Discovery(client);
+    }
+
+    /** A group's dead letters on one broker: those not yet resent, and all that are retained. */
+    public record Count(String group, String broker, long pending, long stored) {}
+
+    public Partial<List<Count>> counts() {
+        return discovery
+                .query(Scope.ALL, DeadLetters::countsOn)
+                .map(all -> all.values().stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(Count::group))
+                        .toList());
+    }
+
+    /** The oldest dead letters of a group that have not been resent. */
+    public Partial<List<StoredMessage>> list(String group, int limit) {
+        OldestMessages found = new OldestMessages(limit);
+        requireGroup(group);
+        return discovery
+                .query(Scope.ALL, broker -> {
+                    cursors(broker, group, false).forEach(cursor -> found.scan(broker, cursor, 0, Long.MAX_VALUE));
+                    return broker;
+                })
+                .map(searched -> found.list());
+    }
+
+    /** Throws, suggesting the nearest name, if no broker has the group. */
+    public void requireGroup(String group) {
+        ResourceNames.checkGroup(group);
+        discovery.locate(Scope.ALL, "group", group, BrokerClient::groups);
+    }
+
+    /** Resends all pending dead letters. After an interruption, at most one batch is resent twice. */
+    public List<Outcome> resendAll(String group) {
+        requireGroup(group);
+        return discovery.change(
+                discovery.query(Scope.ALL, broker -> cursors(broker, group, false)), (broker, cursors) -> {
+                    long resent = 0;
+                    if (cursors.stream().anyMatch(QueueCursor::hasNext)) {
+                        broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+                    }
+                    for (int queueId = 0; queueId < cursors.size(); queueId++) {
+                        QueueCursor cursor = cursors.get(queueId);
+                        while (cursor.hasNext()) {
+                            for (MessageRecord record : cursor.next()) {
+                                Resender.send(broker, Names.RETRY + group, record, 0, 0);
+                                resent++;
+                            }
+                            broker.commit(
+                                    ResourceNames.RESEND_GROUP, Names.DEAD_LETTERS + group, queueId, cursor.offset());
+                        }
+                    }
+                    return resent + " resent";
+                });
+    }
+
+    /** Resends one dead letter, by unique key or offset id. It stays pending. */
+    public Outcome resend(String group, String id) {
+        requireGroup(group);
+        Partial<Map<BrokerClient, Optional<MessageRecord>>> matches =
+                discovery.query(Scope.ALL, broker -> find(broker, group, id));
+        for (Map.Entry<BrokerClient, Optional<MessageRecord>> match :
+                matches.value().entrySet()) {
+            if (match.getValue().isPresent()) {
+                Resender.send(
+                        match.getKey(), Names.RETRY + group, match.getValue().get(), 0, 0);
+                return new Outcome(match.getKey().name(), true, "1 resent");
+            }
+        }
+        matches.requireComplete();
+        throw AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+    }
+
+    private static Optional<MessageRecord> find(BrokerClient broker, String group, String id) {
+        for (QueueCursor cursor : cursors(broker, group, true)) {
+            while (cursor.hasNext()) {
+                for (MessageRecord record : cursor.next()) {
+                    if (id.equals(StoredMessage.idOf(record)) || id.equals(StoredMessage.offsetIdOf(record))) {
+                        return Optional.of(record);
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** One cursor for each queue, ending at its current end: a message that fails again is not resent in a loop. */
+    private static List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
+        TopicConfig topic = broker.topics().get(Names.DEAD_LETTERS + group);
+        if (topic == null) {
+            return List.of();
+        }
+        OffsetTable offsets = broker.offsets();
+        List<QueueCursor> cursors = new ArrayList<>();
+        for (QueueRange range : broker.ranges(topic)) {
+            int queueId = cursors.size();
+            long start = includeResent
+                    ? range.min()
+                    : offsets.marker(ResourceNames.RESEND_GROUP, topic.name(), queueId, range);
+            cursors.add(new QueueCursor(broker, topic.name(), queueId, start, range.max()));
+        }
+        return cursors;
+    }
+
+    private static List<Count> countsOn(BrokerClient broker) {
+        OffsetTable offsets = broker.offsets();
+        return broker.topics().values().stream()
+                .filter(topic -> topic.name().startsWith(Names.DEAD_LETTERS))
+                .map(topic -> count(broker.name(), topic.name(), broker.ranges(topic), offsets))
+                .toList();
+    }
+
+    /** Counts the messages in a dead-letter topic's queues. */
+    public static Count count(String broker, String topic, List<QueueRange> queues, OffsetTable offsets) {
+        long pending = 0;
+        long stored = 0;
+        for (int queueId = 0; queueId < queues.size(); queueId++) {
+            QueueRange range = queues.get(queueId);
+            pending += range.countFrom(offsets.marker(ResourceNames.RESEND_GROUP, topic, queueId, range));
+            stored += range.countFrom(0);
+        }
+        return new Count(topic.substring(Names.DEAD_LETTERS.length()), broker, pending, stored);
+    }
+}

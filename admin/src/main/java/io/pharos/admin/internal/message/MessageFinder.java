@@ -1,0 +1,148 @@
+package io.pharos.admin.internal.message;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.broker.QueryMessage;
+import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.TopicConfig;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds messages by id, key or store time. A broker that fails is reported; it never counts as "no match". */
+public final class MessageFinder {
+    private static final int MAX_ID_MATCHES = 64;
+    private static final Pattern OFFSET_ID =
+            Pattern.compile("(\\p{XDigit}{8}|\\p{XDigit}{32})0000\\p{XDigit}{4}[0-7]\\p{XDigit}{15}");
+
+    private final AdminClient client;
+
+    public MessageFinder(AdminClient client) {
+        this.client = client;
+    }
+
+    /** A range of store times in epoch milliseconds, both ends included. */
+    public record TimeRange(long fromMillis, long toMillis) {
+        /** A null end is open. */
+        public static TimeRange of(@Nullable Instant from, @Nullable Instant to) {
+            if (from != null && to != null && from.isAfter(to)) {
+                throw AdminException.invalid("the start of the time range is after its end");
+            }
+            return new TimeRange(
+                    from == null ? 0 : from.toEpochMilli(), to == null ? Long.MAX_VALUE : to.toEpochMilli());
+        }
+    }
+
+    /** Accepts a unique key or an offset id. Contacts only registered brokers, never the address in an offset id. */
+    public Partial<List<StoredMessage>> byId(String topic, String id) {
+        requireText(id);
+        OldestMessages found = new OldestMessages(MAX_ID_MATCHES);
+        return search(
+                topic,
+                found,
+                (broker, config) -> Stream.concat(
+                                atOffset(broker, topic, id),
+                                indexed(
+                                        broker,
+                                        new QueryMessage(
+                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, true)))
+                        .filter(record -> id.equals(StoredMessage.idOf(record))
+                                || id.equalsIgnoreCase(StoredMessage.offsetIdOf(record)))
+                        .filter(record -> topic.equals(record.topic())
+                                || topic.equals(
+                                        MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)))
+                        .forEach(record -> found.offer(broker, record)));
+    }
+
+    public Partial<List<StoredMessage>> byKey(String topic, String key, TimeRange range, int limit) {
+        requireText(key);
+        OldestMessages found = new OldestMessages(limit);
+        // The index has one-second resolution, and Apache RocketMQ compares only hashes.
+        QueryMessage query = new QueryMessage(
+                topic, key, limit, Math.max(0, range.fromMillis() - 1000), range.toMillis(), "K", null, false);
+        return search(
+                topic,
+                found,
+                (broker, config) -> indexed(broker, query)
+                        .filter(record -> topic.equals(record.topic()) && hasKey(record, key))
+                        .filter(record ->
+                                record.storeMillis() >= range.fromMillis() && record.storeMillis() <= range.toMillis())
+                        .forEach(record -> found.offer(broker, record)));
+    }
+
+    /** The oldest messages in a time range. */
+    public Partial<List<StoredMessage>> byTime(String topic, TimeRange range, int limit) {
+        OldestMessages found = new OldestMessages(limit);
+        // Among messages of the same millisecond, Apache RocketMQ 4.9 may return any.
+        Instant before = Instant.ofEpochMilli(Math.max(0, range.fromMillis() - 1));
+        return search(topic, found, (broker, config) -> {
+            List<QueueRange> queues = broker.ranges(config);
+            for (int queueId = 0; queueId < config.readQueues(); queueId++) {
+                QueueCursor cursor = new QueueCursor(
+                        broker,
+                        topic,
+                        queueId,
+                        broker.offsetAt(topic, queueId, before),
+                        queues.get(queueId).max());
+                found.scan(broker, cursor, range.fromMillis(), range.toMillis());
+            }
+        });
+    }
+
+    private Partial<List<StoredMessage>> search(
+            String topic, OldestMessages found, BiConsumer<BrokerClient, TopicConfig> search) {
+        Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locate(Scope.ALL, topic);
+        return client.gather(brokers.value().keySet(), broker -> {
+                    search.accept(broker, requireNonNull(brokers.value().get(broker)));
+                    return broker;
+                })
+                .plus(brokers.failures())
+                .map(searched -> found.list());
+    }
+
+    private Stream<MessageRecord> indexed(BrokerClient broker, QueryMessage query) {
+        return client
+                .find(broker.ref().address(), query, ResponseCode.QUERY_NOT_FOUND, QueueCursor::records)
+                .orElse(List.of())
+                .stream();
+    }
+
+    private static Stream<MessageRecord> atOffset(BrokerClient broker, String topic, String id) {
+        if (!OFFSET_ID.matcher(id).matches()) {
+            return Stream.empty();
+        }
+        // On another broker the offset may be inside a message, which gives an error or arbitrary bytes.
+        ByteBuffer body = broker.call(
+                        new ViewMessageById(topic, MessageId.parse(id).physicalOffset()), ResponseCode.SYSTEM_ERROR)
+                .body()
+                .slice();
+        return Stream.ofNullable(MessageRecord.at(body, 0, body.limit()));
+    }
+
+    private static boolean hasKey(MessageRecord record, String key) {
+        String keys = MessageProperties.get(record.properties(), MessageProperties.KEYS);
+        return keys != null && List.of(keys.split(" ", -1)).contains(key);
+    }
+
+    private static void requireText(String idOrKey) {
+        if (idOrKey.isBlank()) {
+            throw AdminException.invalid("the id or key must not be empty");
+        }
+    }
+}

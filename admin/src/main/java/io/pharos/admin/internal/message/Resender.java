@@ -1,0 +1,90 @@
+package io.pharos.admin.internal.message;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.Names;
+import java.util.Map;
+import java.util.Set;
+
+/** Sends a copy of a stored message with its body, unique key, tag, keys and user properties. */
+public final class Resender {
+    private static final String PRODUCER_GROUP = "PHAROS_ADMIN";
+    private static final int ANY_QUEUE = -1;
+    private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION | SysFlag.MULTI_TAGS;
+
+    /** Properties that would make the next broker treat the copy as delayed, transactional or corrupt. */
+    private static final Set<String> DROPPED = Set.of(
+            MessageProperties.DELAY,
+            MessageProperties.REAL_TOPIC,
+            MessageProperties.REAL_QUEUE,
+            MessageProperties.HALF,
+            "__CRC32#");
+
+    private Resender() {}
+
+    /**
+     * Returns once the target has stored the copy.
+     *
+     * @param delayLevel on the target; 0 for none
+     */
+    public static void send(
+            BrokerClient target, String topic, MessageRecord record, int delayLevel, int reconsumeTimes) {
+        Map<String, String> properties =
+                MessageProperties.parse(record.properties().replace("\0", ""));
+        properties.keySet().removeAll(DROPPED);
+        MessageProperties.TIMERS.forEach(properties::remove);
+        properties.put(MessageProperties.WAIT, "true");
+        if (delayLevel > 0) {
+            properties.put(MessageProperties.DELAY, Integer.toString(delayLevel));
+        }
+        // The consumer applies its retry limit when the copy fails; the broker must not apply one now.
+        SendMessage request = new SendMessage(
+                SendMessage.Form.SHORT,
+                PRODUCER_GROUP,
+                topic,
+                ResourceNames.TEMPLATE_TOPIC,
+                1,
+                ANY_QUEUE,
+                record.sysFlag() & KEPT_FLAGS,
+                record.bornMillis(),
+                record.flag(),
+                MessageProperties.format(properties),
+                reconsumeTimes,
+                false,
+                Integer.MAX_VALUE,
+                false,
+                record.body());
+        Command response = target.call(
+                request,
+                ResponseCode.FLUSH_DISK_TIMEOUT,
+                ResponseCode.FLUSH_SLAVE_TIMEOUT,
+                ResponseCode.SLAVE_NOT_AVAILABLE);
+        if (topic.startsWith(Names.RETRY) && delayLevel == 0) {
+            requireNotDeadLettered(target, topic, response);
+        }
+    }
+
+    /** A broker responds with success when it diverts a retry to the dead-letter topic. */
+    private static void requireNotDeadLettered(BrokerClient target, String topic, Command response) {
+        MessageId id = AdminClient.decode(
+                target.name(),
+                response.ext(),
+                fields -> MessageId.parse(SendMessage.Answer.from(fields).msgId()));
+        if (target.read(new ViewMessageById(topic, id.physicalOffset()), QueueCursor::records).stream()
+                .anyMatch(stored -> stored.topic().startsWith(Names.DEAD_LETTERS))) {
+            throw AdminException.rejected(
+                    target
+                            + " stored the copy as another dead letter, because the group consumes in order or has no retry queue; stop its orderly consumers while resending");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.pharos.admin.internal.topic;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.protocol.namesrv.DeleteTopic;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Creates, lists, describes, updates and deletes topics. */
+public final class TopicAdmin {
+    private static final int DEFAULT_QUEUES = 8;
+
+    private final AdminClient client;
+    private final Discovery discovery;
+
+    public TopicAdmin(AdminClient client) {
+        this.client = client;
+        this.discovery = new Discovery(client);
+    }
+
+    /** A topic with its queues summed over all brokers. */
+    public record Summary(
+            String name, int readQueues, int writeQueues, List<String> permissions, List<String> brokers) {}
+
+    /** A topic on one broker. {@code queues} is indexed by queue id. */
+    public record Placement(
+            String broker,
+            int readQueues,
+            int writeQueues,
+            String permission,
+            boolean ordered,
+            Map<String, String> attributes,
+            List<QueueRange> queues,
+            List<String> groups) {
+        public long messages() {
+            return queues.stream().mapToLong(queue -> queue.countFrom(0)).sum();
+        }
+    }
+
+    /** Lists user topics; with {@code all}, also system, retry and dead-letter topics. */
+    public Partial<List<Summary>> list(Scope scope, boolean all) {
+        return discovery.query(scope, BrokerClient::topics).map(tables -> {
+            Map<String, Map<String, TopicConfig>> byTopic = new TreeMap<>();
+            tables.forEach((broker, topics) -> topics.forEach((name, topic) -> {
+                if (all || ResourceNames.isUserTopic(name, broker.ref())) {
+                    byTopic.computeIfAbsent(name, absent -> new TreeMap<>()).put(broker.name(), topic);
+                }
+            }));
+            return byTopic.entrySet().stream()
+                    .map(entry -> summary(entry.getKey(), entry.getValue()))
+                    .toList();
+        });
+    }
+
+    /** Throws, suggesting the nearest name, if no broker has the topic. */
+    public void requireExists(String topic) {
+        locate(Scope.ALL, topic);
+    }
+
+    /** The brokers that have a topic. Throws if there is none. */
+    public Partial<Map<BrokerClient, TopicConfig>> locate(Scope scope, String topic) {
+        ResourceNames.checkTopic(topic);
+        return discovery.locate(scope, "topic", topic, BrokerClient::topics);
+    }
+
+    public Partial<List<Placement>> describe(Scope scope, String topic) {
+        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        return client.gather(
+                        found.value().keySet(),
+                        broker -> placement(broker, requireNonNull(found.value().get(broker))))
+                .plus(found.failures())
+                .map(all -> List.copyOf(all.values()));
+    }
+
+    /** Creates the topic where it is missing. Fails on a broker that has it with other settings. */
+    public List<Outcome> create(Scope scope, String topic, TopicChange settings) {
+        ResourceNames.checkTopic(topic);
+        TopicConfig wanted = settings.applyTo(new TopicConfig(
+                topic,
+                DEFAULT_QUEUES,
+                DEFAULT_QUEUES,
+                Permission.READ | Permission.WRITE,
+                0,
+                false,
+                "SINGLE_TAG",
+                Map.of()));
+        Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
+        scope.requireOneCluster(tables);
+        return discovery.change(tables, (broker, topics) -> {
+            TopicConfig existing = topics.get(topic);
+            if (existing == null) {
+                broker.putTopic(wanted);
+                return "created with " + text(wanted);
+            }
+            if (!settings.applyTo(existing).equals(existing)) {
+                throw AdminException.rejected("already exists with " + text(existing) + "; use 'pharos topic update'");
+            }
+            return "already exists with " + text(existing);
+        });
+    }
+
+    /** Whether a change would hide queues, and their messages, from consumers. */
+    public boolean removesReadQueues(Scope scope, String topic, TopicChange change) {
+        return locate(scope, topic).value().values().stream()
+                .anyMatch(current -> change.applyTo(current).readQueues() < current.readQueues());
+    }
+
+    /** Changes the topic where it exists, and creates it nowhere. */
+    public List<Outcome> update(Scope scope, String topic, TopicChange change) {
+        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        scope.requireOneCluster(found);
+        return discovery.change(found, (broker, current) -> {
+            TopicConfig changed = change.applyTo(current);
+            broker.putTopic(changed.withAttributes(change.attributes()));
+            return "updated to " + text(changed);
+        });
+    }
+
+    /** Deletes a topic from all brokers of its cluster, and then its route. */
+    public List<Outcome> delete(@Nullable String cluster, String topic) {
+        Scope scope = new Scope(cluster, List.of());
+        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        // Once the brokers have deleted it, a second run could not find the topic to remove a leftover route.
+        found.requireComplete();
+        scope.requireOneCluster(found);
+        List<Outcome> outcomes = new ArrayList<>(discovery.change(found, (broker, current) -> {
+            if (ResourceNames.isSystemTopic(topic, broker.ref())) {
+                throw AdminException.rejected("a system topic cannot be deleted");
+            }
+            broker.call(new DeleteTopicInBroker(topic));
+            return "deleted";
+        }));
+        if (outcomes.stream().allMatch(Outcome::ok)) {
+            outcomes.addAll(client.apply(client.nameServers(), address -> {
+                client.call(address, new DeleteTopic(topic, cluster));
+                return "route deleted";
+            }));
+        }
+        return outcomes;
+    }
+
+    private static Placement placement(BrokerClient broker, TopicConfig topic) {
+        List<String> groups =
+                broker
+                        .read(new QueryTopicConsumeByWho(topic.name()), QueryTopicConsumeByWho.Answer::decode)
+                        .groups()
+                        .stream()
+                        .filter(group -> !ResourceNames.isSystemGroup(group))
+                        .toList();
+        return new Placement(
+                broker.name(),
+                topic.readQueues(),
+                topic.writeQueues(),
+                Permissions.format(topic.permission()),
+                topic.order(),
+                topic.attributes(),
+                broker.ranges(topic),
+                groups);
+    }
+
+    private static Summary summary(String name, Map<String, TopicConfig> byBroker) {
+        Collection<TopicConfig> configs = byBroker.values();
+        return new Summary(
+                name,
+                configs.stream().mapToInt(TopicConfig::readQueues).sum(),
+                configs.stream().mapToInt(TopicConfig::writeQueues).sum(),
+                configs.stream()
+                        .map(topic -> Permissions.format(topic.permission()))
+                        .distinct()
+                        .toList(),
+                List.copyOf(byBroker.keySet()));
+    }
+
+    private static String text(TopicConfig topic) {
+        return topic.readQueues() + " read and " + topic.writeQueues() + " write queues, permission "
+                + Permissions.format(topic.permission()) + (topic.order() ? ", ordered" : "");
+    }
+}

@@ -1,0 +1,53 @@
+package io.pharos.admin.internal.topic;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Topic settings to apply. A null value keeps the current setting, or the default for a new topic. */
+public record TopicChange(
+        @Nullable Integer readQueues,
+        @Nullable Integer writeQueues,
+        @Nullable Integer permission,
+        @Nullable Boolean ordered,
+        Map<String, String> attributes) {
+    private static final int MAX_QUEUES = 65_535;
+
+    public TopicChange {
+        checkQueues(readQueues);
+        checkQueues(writeQueues);
+    }
+
+    public boolean isEmpty() {
+        return equals(new TopicChange(null, null, null, null, Map.of()));
+    }
+
+    TopicConfig applyTo(TopicConfig topic) {
+        Map<String, String> merged = new TreeMap<>(topic.attributes());
+        merged.putAll(attributes);
+        TopicConfig changed = new TopicConfig(
+                topic.name(),
+                requireNonNullElse(readQueues, topic.readQueues()),
+                requireNonNullElse(writeQueues, topic.writeQueues()),
+                requireNonNullElse(permission, topic.permission()),
+                topic.sysFlag(),
+                requireNonNullElse(ordered, topic.order()),
+                topic.filterType(),
+                merged);
+        if ((readQueues != null || writeQueues != null) && changed.writeQueues() > changed.readQueues()) {
+            throw AdminException.invalid(changed.writeQueues()
+                    + " write queues need at least as many read queues, or some messages are never consumed");
+        }
+        return changed;
+    }
+
+    private static void checkQueues(@Nullable Integer count) {
+        if (count != null && (count < 1 || count > MAX_QUEUES)) {
+            throw AdminException.invalid("the number of queues must be 1 to " + MAX_QUEUES + ", not " + count);
+        }
+    }
+}

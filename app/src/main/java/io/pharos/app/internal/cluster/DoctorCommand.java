@@ -1,0 +1,34 @@
+package io.pharos.app.internal.cluster;
+
+import io.pharos.admin.internal.doctor.Doctor;
+import io.pharos.admin.internal.doctor.Finding;
+import io.pharos.app.internal.cli.ClientCommand;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code pharos doctor}. */
+@Command(
+        name = "doctor",
+        description = "Checks the cluster for common faults and names their remedies.",
+        footer = "Exit code: 0 no findings, 1 findings, 2 usage.")
+public final class DoctorCommand extends ClientCommand {
+    @Override
+    protected int run() {
+        List<Finding> findings = new Doctor(admin()).examine();
+        if (output().isJson()) {
+            output().json(Map.of("findings", findings));
+        } else if (findings.isEmpty()) {
+            output().line(
+                            "No problems found in addresses, name servers, stop-writes, disks, client ids or subscriptions.");
+        } else {
+            for (Finding finding : findings) {
+                output().line("[" + finding.check().name().toLowerCase(Locale.ROOT) + "] " + finding.subject() + ": "
+                        + finding.problem());
+                output().line("  Remedy: " + finding.remedy());
+            }
+        }
+        return findings.isEmpty() ? DONE : FAILED;
+    }
+}

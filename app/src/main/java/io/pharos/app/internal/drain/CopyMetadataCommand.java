@@ -1,0 +1,46 @@
+package io.pharos.app.internal.drain;
+
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.drain.MetadataCopy;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.app.internal.cli.ClientCommand;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pharos broker copy-metadata}. */
+@Command(
+        name = "copy-metadata",
+        description = "Creates the topics and groups of one broker on another. Copies no messages.")
+public final class CopyMetadataCommand extends ClientCommand {
+    private static final int MAX_NAMES = 20;
+
+    @Parameters(index = "0", paramLabel = "FROM", description = "The source broker's name or address.")
+    private String from = "";
+
+    @Parameters(index = "1", paramLabel = "TO", description = "The target broker's name or address.")
+    private String to = "";
+
+    @Option(names = "--dry-run", description = "Shows what would be created.")
+    private boolean dryRun;
+
+    @Override
+    protected int run() {
+        Discovery discovery = new Discovery(admin());
+        return output().report(
+                        "copied", MetadataCopy.copy(discovery.broker(from), discovery.broker(to), dryRun), copied -> {
+                            String action = dryRun ? " to create on " : " created on ";
+                            output().line("Topics" + action + to + ": " + names(copied.topics()));
+                            output().line("Groups" + action + to + ": " + names(copied.groups()));
+                            if (!copied.differingTopics().isEmpty()) {
+                                output().line("Topics that keep their own settings there: "
+                                        + names(copied.differingTopics()));
+                            }
+                        });
+    }
+
+    private static String names(List<String> names) {
+        return names.isEmpty() ? "none" : Examples.of(names, MAX_NAMES);
+    }
+}

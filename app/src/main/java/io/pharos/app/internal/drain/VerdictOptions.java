@@ -1,0 +1,35 @@
+package io.pharos.app.internal.drain;
+
+import io.pharos.admin.internal.drain.DrainOptions;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Option;
+
+/** The options that affect the verdict of {@code drain} and {@code drain status}. */
+final class VerdictOptions {
+    @Option(
+            names = "--ignore-group",
+            paramLabel = "GROUP",
+            split = ",",
+            description = "Does not wait for this group. Repeatable.")
+    private Set<String> groups = new TreeSet<>();
+
+    @Option(
+            names = "--ignore-topic",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "Does not wait for this topic to be consumed. Repeatable.")
+    private Set<String> topics = new TreeSet<>();
+
+    @Option(
+            names = "--quiet-period",
+            paramLabel = "DURATION",
+            description =
+                    "For Apache RocketMQ brokers: how long no producer may have written. Must exceed the clients' route refresh interval. Default: 35s.")
+    private Duration quietPeriod = DrainOptions.DEFAULT_QUIET_PERIOD;
+
+    DrainOptions get(boolean handover, boolean force) {
+        return new DrainOptions(handover, force, groups, topics, quietPeriod);
+    }
+}

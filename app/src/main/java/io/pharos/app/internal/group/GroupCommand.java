@@ -1,0 +1,135 @@
+package io.pharos.app.internal.group;
+
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.CommandGroup;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.app.internal.cli.Output;
+import io.pharos.app.internal.cli.ScopeOptions;
+import io.pharos.app.internal.cli.Table;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code pharos group}. */
+@Command(
+        name = "group",
+        description = "Shows consumer groups and their lag; creates, deletes and resets them.",
+        subcommands = {
+            GroupCommand.ListAll.class,
+            GroupCommand.Describe.class,
+            GroupCommand.Create.class,
+            GroupCommand.Delete.class,
+            ResetCommand.class
+        })
+public final class GroupCommand extends CommandGroup {
+    @Command(name = "list", description = "Lists consumer groups with their members and lag.")
+    static final class ListAll extends ClientCommand {
+        @Option(
+                names = {"-a", "--all"},
+                description = "Includes system groups.")
+        private boolean all;
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().report("groups", new GroupAdmin(admin()).list(scope.get(), all), groups -> {
+                Table table = new Table("GROUP", "MEMBERS", "LAG", "FINDINGS", "TOPICS");
+                groups.forEach(group ->
+                        table.row(group.name(), group.members(), group.lag(), group.findings(), group.topics()));
+                output().table(table);
+            });
+        }
+    }
+
+    @Command(name = "describe", description = "Shows a group's members, its lag in each queue, and stuck queues.")
+    static final class Describe extends ClientCommand {
+        @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+        private String name = "";
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().report("group", new GroupAdmin(admin()).describe(scope.get(), name), this::print);
+        }
+
+        private void print(GroupAdmin.Group group) {
+            Output out = output();
+            out.line("Group " + name + ": "
+                    + (group.members().isEmpty() ? "offline" : group.members().size() + " online")
+                    + (group.broadcasting() ? ", broadcasting" : "") + ", lag "
+                    + Objects.toString(group.lag(), "unknown"));
+            group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
+            group.findings().forEach(finding -> out.line("Finding: " + finding));
+            if (!group.members().isEmpty()) {
+                Table members = new Table("CLIENT-ID", "ADDRESS", "LANGUAGE");
+                group.members().forEach(member -> members.row(member.clientId(), member.address(), member.language()));
+                out.line("");
+                out.table(members);
+            }
+            Table queues = new Table("TOPIC", "BROKER", "QUEUE", "OFFSET", "MAX-OFFSET", "LAG");
+            group.queues()
+                    .forEach(queue -> queues.row(
+                            queue.topic(),
+                            queue.broker(),
+                            queue.queueId(),
+                            queue.offset(),
+                            queue.maxOffset(),
+                            queue.lag()));
+            out.line("");
+            out.table(queues);
+        }
+    }
+
+    @Command(name = "create", description = "Creates a consumer group on all brokers of the cluster.")
+    static final class Create extends ClientCommand {
+        @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+        private String name = "";
+
+        @Option(
+                names = "--max-retries",
+                paramLabel = "N",
+                description = "Retry limit for consumers that set none. Default: 16.")
+        private @Nullable Integer maxRetries;
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries));
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes an offline group with its offsets, retries and dead letters.")
+    static final class Delete extends DestructiveCommand {
+        @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+        private String name = "";
+
+        @Option(
+                names = {"-c", "--cluster"},
+                paramLabel = "CLUSTER",
+                description = "Required if there are several clusters.")
+        private @Nullable String cluster;
+
+        @Override
+        protected int run() throws IOException {
+            GroupAdmin groups = new GroupAdmin(admin());
+            Long lag =
+                    groups.describe(new Scope(cluster, List.of()), name).value().lag();
+            confirm("delete group " + name + " (lag " + Objects.toString(lag, "unknown")
+                    + ") with its offsets, retries and dead letters");
+            return output().outcomes(groups.delete(cluster, name));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.pharos.app.internal.group;
+
+import io.pharos.admin.internal.group.OffsetReset;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.app.internal.cli.ScopeOptions;
+import io.pharos.app.internal.cli.Table;
+import io.pharos.app.internal.cli.Times;
+import io.pharos.base.Clock;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code pharos group reset}. */
+@Command(name = "reset", description = "Previews and then moves a group's offsets in a topic. Consumers may be online.")
+final class ResetCommand extends DestructiveCommand {
+    @Parameters(paramLabel = "GROUP", description = "The consumer group.")
+    private String group = "";
+
+    @Option(
+            names = {"-t", "--topic"},
+            required = true,
+            paramLabel = "TOPIC",
+            description = "The topic.")
+    private String topic = "";
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "POSITION",
+            description = "earliest, latest, or a time such as 2026-01-31T08:00:00Z or 15m (ago).")
+    private String position = "";
+
+    @Option(names = "--dry-run", description = "Shows only the preview.")
+    private boolean dryRun;
+
+    @Mixin
+    private ScopeOptions scope = new ScopeOptions();
+
+    @Override
+    protected int run() throws IOException {
+        OffsetReset reset = new OffsetReset(admin(), scope.get(), group, topic, time());
+        List<OffsetReset.Move> moves = reset.preview();
+        if (dryRun) {
+            return output().report("preview", new Partial<>(moves, List.of()), this::print);
+        }
+        print(moves);
+        confirm("reset group " + group + " in topic " + topic);
+        return output().outcomes(reset.apply());
+    }
+
+    private @Nullable Instant time() {
+        try {
+            return switch (position) {
+                case "earliest" -> Instant.EPOCH;
+                case "latest" -> null;
+                default -> Times.instant(position, Clock.system());
+            };
+        } catch (TypeConversionException malformed) {
+            throw usage("--to must be earliest, latest or a time: " + malformed.getMessage());
+        }
+    }
+
+    private void print(List<OffsetReset.Move> moves) {
+        Table table = new Table("BROKER", "QUEUE", "FROM", "TO", "REDELIVERED", "SKIPPED");
+        moves.forEach(move ->
+                table.row(move.broker(), move.queueId(), move.from(), move.to(), move.redelivered(), move.skipped()));
+        output().table(table);
+        output().line("The reset redelivers "
+                + moves.stream().mapToLong(OffsetReset.Move::redelivered).sum() + " messages and skips "
+                + moves.stream().mapToLong(OffsetReset.Move::skipped).sum() + ".");
+    }
+}

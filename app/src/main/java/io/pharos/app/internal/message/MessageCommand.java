@@ -1,0 +1,68 @@
+package io.pharos.app.internal.message;
+
+import io.pharos.admin.internal.message.MessageFinder;
+import io.pharos.admin.internal.message.StoredMessage;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.CommandGroup;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code pharos message}. */
+@Command(name = "message", description = "Finds messages by id, key or time.", subcommands = MessageCommand.Find.class)
+public final class MessageCommand extends CommandGroup {
+    @Command(name = "find", description = "Finds messages by id, key or store time. Exits with 1 if there is none.")
+    static final class Find extends ClientCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic.")
+        private String topic = "";
+
+        @Option(names = "--id", paramLabel = "ID", description = "A message id or an offset id.")
+        private @Nullable String id;
+
+        @Option(
+                names = {"-k", "--key"},
+                paramLabel = "KEY",
+                description = "One of the message's keys.")
+        private @Nullable String key;
+
+        @Option(
+                names = "--from",
+                paramLabel = "TIME",
+                description = "Stored at or after, for example 2026-01-31T08:00:00Z or 15m (ago).")
+        private @Nullable Instant from;
+
+        @Option(names = "--to", paramLabel = "TIME", description = "Stored at or before.")
+        private @Nullable Instant to;
+
+        @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 32.")
+        private int limit = 32;
+
+        @Override
+        protected int run() {
+            if ((id != null) == (key != null || from != null || to != null)) {
+                throw usage("give either --id, or any of --key, --from and --to");
+            }
+            Partial<List<StoredMessage>> found = find(new MessageFinder(admin()));
+            int code = output().report("messages", found, messages -> {
+                if (id != null) {
+                    messages.forEach(message -> MessageText.details(output(), message));
+                } else if (!messages.isEmpty()) {
+                    MessageText.table(output(), messages, limit);
+                }
+            });
+            return code == DONE && found.value().isEmpty() ? fail("no matching message in topic " + topic) : code;
+        }
+
+        private Partial<List<StoredMessage>> find(MessageFinder finder) {
+            if (id != null) {
+                return finder.byId(topic, id);
+            }
+            MessageFinder.TimeRange range = MessageFinder.TimeRange.of(from, to);
+            return key == null ? finder.byTime(topic, range, limit) : finder.byKey(topic, key, range, limit);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.pharos.app.internal.topic;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.CommandGroup;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.app.internal.cli.ScopeOptions;
+import io.pharos.app.internal.cli.Table;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code pharos topic}. */
+@Command(
+        name = "topic",
+        description = "Creates, lists, describes, updates and deletes topics.",
+        subcommands = {
+            TopicCommand.Create.class,
+            TopicCommand.ListAll.class,
+            TopicCommand.Describe.class,
+            TopicCommand.Update.class,
+            TopicCommand.Delete.class
+        })
+public final class TopicCommand extends CommandGroup {
+    @Command(name = "create", description = "Creates a topic on all brokers of the cluster.")
+    static final class Create extends ClientCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic.")
+        private String topic = "";
+
+        @Mixin
+        private TopicSettingsOptions settings = new TopicSettingsOptions();
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().outcomes(new TopicAdmin(admin()).create(scope.get(), topic, settings.get()));
+        }
+    }
+
+    @Command(name = "list", description = "Lists topics.")
+    static final class ListAll extends ClientCommand {
+        @Option(
+                names = {"-a", "--all"},
+                description = "Includes system, retry and dead-letter topics.")
+        private boolean all;
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().report("topics", new TopicAdmin(admin()).list(scope.get(), all), topics -> {
+                Table table = new Table("TOPIC", "READ-QUEUES", "WRITE-QUEUES", "PERMISSION", "BROKERS");
+                topics.forEach(topic -> table.row(
+                        topic.name(), topic.readQueues(), topic.writeQueues(), topic.permissions(), topic.brokers()));
+                output().table(table);
+            });
+        }
+    }
+
+    @Command(name = "describe", description = "Shows a topic's settings, consumer groups and queues.")
+    static final class Describe extends ClientCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic.")
+        private String topic = "";
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() {
+            return output().report("brokers", new TopicAdmin(admin()).describe(scope.get(), topic), this::print);
+        }
+
+        private void print(List<TopicAdmin.Placement> placements) {
+            Table brokers = new Table(
+                    "BROKER",
+                    "READ-QUEUES",
+                    "WRITE-QUEUES",
+                    "PERMISSION",
+                    "ORDERED",
+                    "MESSAGES",
+                    "GROUPS",
+                    "ATTRIBUTES");
+            Table queues = new Table("BROKER", "QUEUE", "MIN-OFFSET", "MAX-OFFSET");
+            for (TopicAdmin.Placement on : placements) {
+                brokers.row(
+                        on.broker(),
+                        on.readQueues(),
+                        on.writeQueues(),
+                        on.permission(),
+                        on.ordered(),
+                        on.messages(),
+                        on.groups(),
+                        on.attributes().entrySet());
+                for (int queueId = 0; queueId < on.queues().size(); queueId++) {
+                    QueueRange range = on.queues().get(queueId);
+                    queues.row(on.broker(), queueId, range.min(), range.max());
+                }
+            }
+            output().line("Topic " + topic);
+            output().line("");
+            output().table(brokers);
+            output().line("");
+            output().table(queues);
+        }
+    }
+
+    @Command(name = "update", description = "Changes the given settings of an existing topic and keeps the others.")
+    static final class Update extends DestructiveCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic.")
+        private String topic = "";
+
+        @Mixin
+        private TopicSettingsOptions settings = new TopicSettingsOptions();
+
+        @Mixin
+        private ScopeOptions scope = new ScopeOptions();
+
+        @Override
+        protected int run() throws IOException {
+            TopicChange change = settings.get();
+            if (change.isEmpty()) {
+                throw usage("give a setting to change, such as --queues");
+            }
+            TopicAdmin topics = new TopicAdmin(admin());
+            if (topics.removesReadQueues(scope.get(), topic, change)) {
+                confirm("remove read queues of " + topic + ", which hides their messages from consumers");
+            }
+            return output().outcomes(topics.update(scope.get(), topic, change));
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a topic and its messages from all brokers of the cluster.")
+    static final class Delete extends DestructiveCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic.")
+        private String topic = "";
+
+        @Option(
+                names = {"-c", "--cluster"},
+                paramLabel = "CLUSTER",
+                description = "Required if several clusters have the topic.")
+        private @Nullable String cluster;
+
+        @Override
+        protected int run() throws IOException {
+            TopicAdmin topics = new TopicAdmin(admin());
+            Set<BrokerClient> brokers =
+                    topics.locate(new Scope(cluster, List.of()), topic).value().keySet();
+            confirm("delete topic " + topic + " and its messages on " + brokers);
+            return output().outcomes(topics.delete(cluster, topic));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.pharos.app;
+
+import static io.pharos.app.TestCluster.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.drain.Blocker;
+import io.pharos.admin.internal.drain.Blocker.Kind;
+import io.pharos.admin.internal.drain.Drain;
+import io.pharos.admin.internal.drain.DrainOptions;
+import io.pharos.admin.internal.drain.DrainStatus;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drains a Pharos broker in this process, step by step and through the command line. */
+@Timeout(180)
+class DrainTest {
+    private static final int TWO_HOURS = 18;
+
+    private TestCluster cluster;
+    private BrokerClient old;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 2);
+        old = cluster.startBroker("old");
+        cluster.ok("topic create orders -q 2 --ordered");
+        cluster.ok("group create billing --max-retries 3");
+        old.commit("billing", "orders", 0, 0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void refusesThenDrainsThenUndoes() throws Exception {
+        cluster.ok("topic create archive --permission r");
+        assertThat(cluster.fails("drain old -y"))
+                .contains("these topics: orders.", "copy-metadata", "warning: ordered topics: orders");
+        BrokerClient fresh = replacement();
+        assertThat(fresh.groups().get("billing")).isEqualTo(old.groups().get("billing"));
+        assertThat(fresh.offsets().get("billing", "orders", 1)).isZero();
+        send(old, "orders", "one");
+        assertThat(cluster.ok("drain old --dry-run")).contains("group billing on orders: 1 unconsumed");
+        cluster.expect(2, "drain old");
+        assertThat(cluster.ok("drain status")).contains("No broker is draining");
+
+        assertThat(cluster.fails("drain old -y --deadline 0s"))
+                .contains("Do not stop old", "--ignore-group billing")
+                .doesNotContain("safe to stop");
+        assertThatThrownBy(() -> send(old, "orders", "late")).hasMessageContaining("code 16");
+        assertThat(cluster.fails("drain status -o json")).contains("\"safeToStop\":false", "\"kind\":\"lag\"");
+        old.commit("billing", "orders", 0, 1);
+        assertThat(cluster.ok("drain old -y")).endsWith("old is safe to stop.\n");
+        assertThat(cluster.ok("drain status old")).endsWith("old is safe to stop.\n");
+
+        cluster.ok("undrain old");
+        cluster.ok("undrain old");
+        send(old, "orders", "again");
+        Discovery discovery = new Discovery(old.client());
+        for (String nameServer : old.client().nameServers()) {
+            await().until(() -> discovery.writableBrokers(nameServer, "orders").contains(old.ref()));
+            assertThat(discovery.writableBrokers(nameServer, "archive")).isEmpty();
+        }
+    }
+
+    @Test
+    void waitsForTheGracePeriodAndNamesLateProducers() throws Exception {
+        cluster.stopBroker("old");
+        old = cluster.startBroker("old", "permissionGraceSeconds=3600");
+        Drain drain = drain(false);
+        assertThat(settle(drain).blockers()).extracting(Blocker::kind).containsExactly(Kind.SETTLING);
+        send(old, "orders", "late");
+        assertThat(drain.step().blockers()).extracting(Blocker::subject).contains("producer 127.0.0.1 to orders");
+    }
+
+    @Test
+    void waitsForARetryThatIsSentBackDuringTheDrain() {
+        MessageId id = send(old, "orders", "one");
+        Drain drain = drain(false);
+        assertThat(settle(drain).safeToStop()).isFalse();
+        TestCluster.sendBack(old, "billing", id, 1);
+        old.commit("billing", "orders", 0, 1);
+        await().until(() -> {
+            DrainStatus status = drain.step();
+            assertThat(status.safeToStop()).isFalse();
+            return status.blockers().stream()
+                    .anyMatch(blocker -> blocker.subject().equals("group billing on %RETRY%billing"));
+        });
+        old.commit("billing", "%RETRY%billing", 0, 1);
+        assertThat(settle(drain).blockers()).isEmpty();
+    }
+
+    @Test
+    void findsConsumersThatHaveNoOffsetOnTheBroker() throws Exception {
+        cluster.ok("topic create unread");
+        cluster.ok("group create elsewhere");
+        replacement().commit("elsewhere", "orders", 0, 0);
+        cluster.join(old, "joined", "one", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.join(old, "broadcast", "two", "BROADCASTING", Subscription.toTags("orders", "*", 1));
+        send(old, "unread", "one");
+        TestCluster.sendBack(old, "billing", send(old, "orders", "one"), -1);
+        old.commit("billing", "orders", 0, 1);
+
+        assertThat(settle(drain(false)).blockers())
+                .extracting(Blocker::subject)
+                .containsExactlyInAnyOrder(
+                        "group elsewhere on orders",
+                        "group joined on orders",
+                        "group broadcast on orders",
+                        "topic unread");
+        assertThat(cluster.expect(0, "drain old -y --ignore-group elsewhere,joined,broadcast --ignore-topic unread")
+                        .err())
+                .contains("ignored: group joined on orders", "1 dead letters stay");
+    }
+
+    @Test
+    void whatCannotBeCheckedIsNotSafe() {
+        Drain drain = drain(false);
+        assertThat(settle(drain).safeToStop()).isTrue();
+        cluster.nameServer(1).close();
+        assertThat(settle(drain).blockers()).extracting(Blocker::kind).containsExactly(Kind.UNCHECKED);
+        cluster.stopBroker("old");
+        assertThat(drain.step().blockers()).extracting(Blocker::subject).containsExactly("old");
+    }
+
+    @Test
+    void stopsWritesAgainWhenTheyWereResumed() {
+        Drain drain = drain(false);
+        assertThat(settle(drain).safeToStop()).isTrue();
+        cluster.ok("undrain old");
+        assertThat(drain.step().blockers()).extracting(Blocker::kind).contains(Kind.WRITABLE);
+        assertThat(settle(drain).safeToStop()).isTrue();
+    }
+
+    @Test
+    void handoverMovesEachDelayedMessageOnce() throws Exception {
+        IntStream.range(0, 70)
+                .forEach(i -> send(old, "orders", "m" + i, "DELAY=" + TWO_HOURS, "UNIQ_KEY=U" + i, "TAGS=paid"));
+        TestCluster.sendBack(old, "billing", send(old, "orders", "retry", "UNIQ_KEY=U70", "TAGS=paid"), TWO_HOURS);
+        old.commit("billing", "orders", 0, 1);
+        BrokerClient fresh = replacement("messageDelayLevel=1h 3h 5h");
+        assertThat(settle(drain(false)).blockers()).extracting(Blocker::count).containsExactly(71L);
+
+        DrainStatus status = settle(drain(true));
+
+        assertThat(status.blockers()).isEmpty();
+        assertThat(status.handedOver()).isEqualTo(71);
+        assertThat(status.maxLateSeconds()).isBetween(3600L, 3800L);
+        cluster.stopBroker("old");
+        old = cluster.startBroker("old");
+        assertThat(old.runtime().delayOffset(TWO_HOURS)).isEqualTo(71);
+        assertThat(settle(drain(true)).handedOver()).isZero();
+        List<MessageRecord> moved = TestCluster.read(fresh, DelayLevels.TOPIC, 1);
+        assertThat(moved).hasSize(71);
+        for (int i = 0; i < moved.size(); i++) {
+            assertThat(MessageProperties.parse(moved.get(i).properties()))
+                    .containsEntry("UNIQ_KEY", "U" + i)
+                    .containsEntry("TAGS", "paid")
+                    .containsEntry("REAL_TOPIC", i < 70 ? "orders" : "%RETRY%billing");
+        }
+        assertThat(moved.get(70).reconsumeTimes()).isEqualTo(1);
+    }
+
+    @Test
+    void handoverKeepsWhatWouldBeEarlyOrIsRejected() throws Exception {
+        send(old, "orders", "early", "DELAY=" + TWO_HOURS);
+        send(old, "orders", "small", "DELAY=17");
+        send(old, "orders", "large".repeat(100), "DELAY=17");
+        BrokerClient fresh = replacement("messageDelayLevel=1h", "maxMessageSize=100");
+
+        DrainStatus status = settle(drain(true));
+
+        assertThat(status.blockers()).extracting(Blocker::count).containsExactly(2L);
+        assertThat(String.join("\n", status.warnings())).contains("long enough", "maxMessageSize");
+        assertThat(TestCluster.read(fresh, DelayLevels.TOPIC, 0)).hasSize(1);
+    }
+
+    @Test
+    void brokerSkipsDelayedMessagesOnlyWhenReadOnlyAndWithinTheQueue() {
+        send(old, "orders", "one", "DELAY=" + TWO_HOURS);
+        assertThatThrownBy(() -> old.call(new SkipDelayedMessages(TWO_HOURS, 1)))
+                .hasMessageContaining("read-only");
+        cluster.ok("config set brokerPermission=4 -y");
+        assertThatThrownBy(() -> old.call(new SkipDelayedMessages(TWO_HOURS, 2)))
+                .hasMessageContaining("code 29");
+        assertThatThrownBy(() -> old.call(new SkipDelayedMessages(19, 0))).hasMessageContaining("code 29");
+        old.call(new SkipDelayedMessages(TWO_HOURS, 1));
+        old.call(new SkipDelayedMessages(TWO_HOURS, 0));
+        assertThat(old.runtime().delayOffset(TWO_HOURS)).isEqualTo(1);
+    }
+
+    @Test
+    void failsAtOnceWithoutTheOperatorPermission() throws Exception {
+        cluster.startBroker("locked", "operatorAllow=192.0.2.0/24");
+        assertThat(cluster.fails("drain locked -y")).contains("operatorAllow");
+        assertThat(cluster.ok("fence list")).hasLineCount(1);
+    }
+
+    private BrokerClient replacement(String... settings) throws Exception {
+        BrokerClient fresh = cluster.startBroker("fresh", settings);
+        cluster.ok("broker copy-metadata old fresh");
+        return fresh;
+    }
+
+    private Drain drain(boolean handover) {
+        return new Drain(old, new DrainOptions(handover, true, Set.of(), Set.of(), DrainOptions.DEFAULT_QUIET_PERIOD));
+    }
+
+    /** Stops writes, sees the effect, and confirms it. */
+    private static DrainStatus settle(Drain drain) {
+        drain.step();
+        drain.step();
+        return drain.step();
+    }
+}

@@ -1,0 +1,77 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.protocol.broker.Subscription;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code doctor} and partial failures. */
+@Timeout(180)
+class FaultyClusterTest {
+    private TestCluster cluster;
+    private BrokerClient broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 2);
+        broker = cluster.startBroker("broker-a");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void doctorFindsEachFault() throws Exception {
+        assertThat(cluster.ok("doctor")).startsWith("No problems");
+        cluster.ok("topic create orders");
+        cluster.ok("fence set broker-a -y");
+        cluster.join(broker, "twins", "same", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.join(broker, "twins", "same", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.join(broker, "mixed", "one", "CLUSTERING", Subscription.toTags("orders", "paid", 1));
+        cluster.join(broker, "mixed", "two", "CLUSTERING", Subscription.toTags("orders", "open", 1));
+        cluster.startBroker("lonely", "namesrvAddr=" + cluster.nameServer(0).address(), "brokerPermission=4");
+        cluster.registerUnreachableBroker("ghost");
+        await().untilAsserted(() -> assertThat(cluster.fails("doctor"))
+                .contains(
+                        "[stop_write] broker-a: fenced",
+                        "pharos undrain broker-a",
+                        "[stop_write] lonely: is read-only",
+                        "[duplicate_client_id] twins",
+                        "[mixed_subscriptions] mixed",
+                        "[name_servers_disagree] " + cluster.nameServer(1).address(),
+                        "[unreachable] ghost",
+                        "brokerIP1")
+                .doesNotContain("[mixed_subscriptions] twins"));
+    }
+
+    @Test
+    void unreachableBrokerMakesResultsPartial() throws Exception {
+        cluster.registerUnreachableBroker("ghost");
+        assertThat(cluster.fails("topic create orders")).contains("broker-a ok created", "ghost FAILED");
+        assertThat(cluster.fails("group create billing -o json")).startsWith("{\"ok\":false,");
+        assertThat(cluster.fails("group describe billing")).contains("lag unknown");
+        assertThat(cluster.fails("cluster")).contains("rw Pharos", "FAILED - -");
+        assertThat(cluster.fails("message find orders --key k"))
+                .contains("ghost failed")
+                .doesNotContain("no matching");
+        assertThat(cluster.fails("topic describe other")).doesNotContain("does not exist");
+    }
+
+    @Test
+    void changeMustNameOneOfSeveralClusters() throws Exception {
+        cluster.startBroker("broker-x", "brokerClusterName=other");
+        assertThat(cluster.expect(2, "topic create orders").err()).contains("--cluster");
+        assertThat(cluster.ok("topic create orders -c other"))
+                .contains("broker-x")
+                .doesNotContain("broker-a");
+    }
+}
