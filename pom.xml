@@ -55,12 +55,15 @@
     <logback.version>1.6.6</logback.version>
     <!-- 9.12 is the last for Java 17. -->
     <lucene.version>9.12.3</lucene.version>
+    <lz4.version>1.14.1</lz4.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <zstd.version>1.5.7-28</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -170,6 +173,21 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-core</artifactId>
+        <version>${micrometer.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

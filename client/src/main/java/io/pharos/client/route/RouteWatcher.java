@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -58,6 +59,7 @@ public final class RouteWatcher implements AutoCloseable {
     private @Nullable Session session;
     private boolean started;
     private boolean closed;
+    private volatile @Nullable String lastFailure;
 
     /**
      * Creates a watcher of no topics, which connects when the first one is added.
@@ -106,6 +108,18 @@ public final class RouteWatcher implements AutoCloseable {
         if (book.remove(topic) && session != null) {
             session.remove(topic);
         }
+    }
+
+    /** Polls a watched topic now. Does nothing while the name server pushes changes. */
+    public synchronized void refresh(String topic) {
+        if (session != null && session.polls) {
+            session.add(topic);
+        }
+    }
+
+    /** Why a name server was last abandoned; empty if none was. */
+    public Optional<String> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 
     /** Watches nothing any more. The connections are whose they were. */
@@ -220,6 +234,7 @@ public final class RouteWatcher implements AutoCloseable {
 
         void lost(String why) {
             LOG.info("name server lost address=[{}] reason=[{}]", address, Quoted.bounded(why));
+            lastFailure = Quoted.bounded(why);
             servers.failed(address);
             end();
             // What ended this connection may have ended those of others too.

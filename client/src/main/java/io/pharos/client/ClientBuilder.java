@@ -1,0 +1,139 @@
+package io.pharos.client;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.Children;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Namespace;
+import io.pharos.client.internal.Network;
+import io.pharos.client.internal.RouteCache;
+import io.pharos.client.metrics.ClientMetrics;
+import io.pharos.client.route.WatcherSettings;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.TlsClientConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Settings that all producers and consumers of a client share. Not thread-safe. Invalid values throw {@link InvalidArgumentException}. */
+public final class ClientBuilder {
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(250);
+    private static final int POLLS_BETWEEN_WATCH_ATTEMPTS = 30;
+
+    private final List<String> nameServers;
+    private String name = "pharos";
+    private String namespace = "";
+    private Duration requestTimeout = Duration.ofSeconds(3);
+    private Duration routePollInterval = Duration.ofSeconds(10);
+    private ClientMetrics metrics = ClientMetrics.NONE;
+    private @Nullable TlsClientConfig tls;
+    private @Nullable Credential credential;
+
+    ClientBuilder(String addresses) {
+        nameServers = Stream.of(addresses.split("[;,]", -1))
+                .map(String::trim)
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .toList();
+        Arguments.require(
+                !nameServers.isEmpty(), "no name server address is given; pass host:port, such as 127.0.0.1:9876");
+        for (String address : nameServers) {
+            String problem = Names.addressProblem(address);
+            Arguments.require(problem == null, "name server " + problem);
+        }
+    }
+
+    /** The start of the client ids that operators see, such as the application or host name. A unique suffix is added. */
+    public ClientBuilder name(String value) {
+        Arguments.require(
+                value.matches("[\\w.:-]{1,100}"),
+                "the client name must have 1 to 100 of the characters a-z A-Z 0-9 . : _ -");
+        name = value;
+        return this;
+    }
+
+    /** Prefixes every topic and group with {@code namespace%}, as the {@code namespace} of Apache's client does. */
+    public ClientBuilder namespace(String value) {
+        Arguments.require(
+                value.matches("[\\w|-]{0,100}"),
+                "the namespace may have up to 100 of the characters a-z A-Z 0-9 | _ -");
+        namespace = value;
+        return this;
+    }
+
+    /** The timeout of one request or connection attempt. Default 3 s. */
+    public ClientBuilder requestTimeout(Duration value) {
+        requestTimeout = Arguments.duration("requestTimeout", value);
+        return this;
+    }
+
+    /** How often routes are polled from name servers that cannot push them. Default 10 s. */
+    public ClientBuilder routePollInterval(Duration value) {
+        routePollInterval = Arguments.duration("routePollInterval", value);
+        return this;
+    }
+
+    /** Uses TLS for name servers and brokers. */
+    public ClientBuilder tls(TlsClientConfig value) {
+        tls = value;
+        return this;
+    }
+
+    /** Signs every request. */
+    public ClientBuilder credentials(String accessKey, String secretKey) {
+        Arguments.require(
+                !accessKey.isBlank() && !secretKey.isEmpty(), "credentials need both an access key and a secret key");
+        return credentials(new Credential(accessKey, secretKey));
+    }
+
+    /** Signs every request. */
+    public ClientBuilder credentials(Credential value) {
+        credential = value;
+        return this;
+    }
+
+    /** Reports metrics, for example to {@code new MicrometerMetrics(registry)}. */
+    public ClientBuilder metrics(ClientMetrics value) {
+        metrics = value;
+        return this;
+    }
+
+    /** Creates the client. Connections are opened on first use. */
+    public PharosClient connect() {
+        EventLoop timer = new EventLoop("pharos-timer");
+        try {
+            Network network = new Network(requestTimeout, tls, credential, Clock.system(), timer);
+            RouteCache routes = new RouteCache(
+                    network,
+                    new WatcherSettings(
+                            nameServers,
+                            requestTimeout,
+                            KEEP_ALIVE,
+                            routePollInterval,
+                            POLLS_BETWEEN_WATCH_ATTEMPTS,
+                            RECONNECT_DELAY,
+                            credential));
+            return new PharosClient(
+                    new ClientContext(
+                            name,
+                            new Namespace(namespace),
+                            requestTimeout,
+                            routes,
+                            network,
+                            Clock.system(),
+                            timer,
+                            metrics,
+                            new Children()),
+                    routes,
+                    timer);
+        } catch (RuntimeException failure) {
+            timer.close();
+            throw failure;
+        }
+    }
+}

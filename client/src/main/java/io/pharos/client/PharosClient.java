@@ -1,0 +1,80 @@
+package io.pharos.client;
+
+import io.pharos.base.EventLoop;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Namespace;
+import io.pharos.client.internal.RouteCache;
+import io.pharos.client.producer.ProducerBuilder;
+import io.pharos.protocol.broker.MessageQueue;
+import java.util.List;
+
+/**
+ * The entry point: a connection to a Pharos or Apache RocketMQ cluster. Thread-safe; an application needs one.
+ *
+ * <pre>{@code
+ * try (PharosClient client = PharosClient.connect("127.0.0.1:9876")) {
+ *     client.producer().start().send(Message.of("Orders", "hello"));
+ * }
+ * }</pre>
+ */
+public final class PharosClient implements AutoCloseable {
+    private final ClientContext context;
+    private final RouteCache routes;
+    private final EventLoop timer;
+
+    PharosClient(ClientContext context, RouteCache routes, EventLoop timer) {
+        this.context = context;
+        this.routes = routes;
+        this.timer = timer;
+    }
+
+    /** A client with default settings. Connections are opened on first use. */
+    public static PharosClient connect(String nameServers) {
+        return builder(nameServers).connect();
+    }
+
+    /**
+     * Starts configuring a client.
+     *
+     * @param nameServers {@code host:port}, several separated by semicolons or commas
+     */
+    public static ClientBuilder builder(String nameServers) {
+        return new ClientBuilder(nameServers);
+    }
+
+    /** Starts configuring a producer. */
+    public ProducerBuilder producer() {
+        return new ProducerBuilder(context);
+    }
+
+    /** Starts configuring a member of a consumer group. */
+    public ConsumerBuilder consumer(String group) {
+        return new ConsumerBuilder(context, group);
+    }
+
+    /**
+     * The readable queues of a topic, sorted.
+     *
+     * @throws TopicNotFoundException when no broker has it
+     * @throws UnavailableException when no name server responds
+     */
+    public List<MessageQueue> queues(String topic) {
+        context.children().checkOpen();
+        Namespace namespace = context.namespace();
+        return routes.lookUp(Arguments.topic(namespace.wrap(topic)), context.startTimeout()).readable().stream()
+                .map(namespace::unwrap)
+                .toList();
+    }
+
+    /** Closes the consumers and producers that are still open, then the connections. Not to be called from a listener or callback. */
+    @Override
+    public void close() {
+        context.children().closeAll();
+        routes.close();
+        timer.close();
+    }
+}

@@ -1,0 +1,38 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.internal.Rpc;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** The offsets of a clustering group, kept by the brokers. */
+record BrokerOffsetStore(ConsumerContext context) implements OffsetStore {
+    @Override
+    public CompletableFuture<OptionalLong> load(MessageQueue queue) {
+        Request request = new QueryConsumerOffset(context.settings.group(), queue.topic(), queue.queueId(), false);
+        return context.withBroker(
+                queue,
+                address -> context.rpc
+                        .call(address, request, context.client.requestTimeout())
+                        .thenApply(response -> decode(address, response)));
+    }
+
+    private static OptionalLong decode(String address, Command response) {
+        return response.code() == ResponseCode.QUERY_NOT_FOUND
+                ? OptionalLong.empty()
+                : OptionalLong.of(QueryConsumerOffset.Answer.from(
+                                Rpc.checked(address, response).ext())
+                        .offset());
+    }
+
+    @Override
+    public CompletableFuture<?> store(MessageQueue queue, long offset) {
+        return context.call(
+                queue, new UpdateConsumerOffset(context.settings.group(), queue.topic(), queue.queueId(), offset));
+    }
+}

@@ -1,0 +1,190 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.route.Names;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings of a consumer. Not thread-safe. Invalid values throw {@link InvalidArgumentException}.
+ *
+ * <p>{@link #listen}, {@link #listenInOrder} and {@link #startPolling} return once the consumer has joined its group. They
+ * throw {@link TopicNotFoundException} for a missing topic, and another {@link PharosException} when it cannot join.
+ */
+public final class ConsumerBuilder {
+    private static final int DEFAULT_RETRIES = 16;
+
+    private final ClientContext context;
+    private final String group;
+    private final SortedMap<String, Subscription> subscriptions = new TreeMap<>();
+    private @Nullable StartPosition start;
+    private @Nullable Path offsetDirectory;
+    private @Nullable Integer maxRetries;
+    private boolean broadcast;
+    private boolean allowMissingTopics;
+    private boolean autoCommit = true;
+    private int threads = 16;
+    private int prefetchBytes = 32 << 20;
+    private int retryDelayLevel;
+    private Duration localRetryDelay = Duration.ofSeconds(1);
+    private Duration closeTimeout = Duration.ofSeconds(30);
+
+    /** Internal; applications call {@code PharosClient.consumer(group)}. */
+    public ConsumerBuilder(ClientContext context, String group) {
+        this.context = context;
+        this.group = Arguments.group(context.namespace().wrap(Arguments.group(group)));
+    }
+
+    /** Subscribes to all messages of a topic. All members of a group must subscribe alike. */
+    public ConsumerBuilder subscribe(String topic) {
+        return subscribe(topic, "*");
+    }
+
+    /** Subscribes to the messages with one of some tags, written {@code "paid || shipped"}. */
+    public ConsumerBuilder subscribe(String topic, String tags) {
+        String wireTopic = Arguments.topic(context.namespace().wrap(Arguments.topic(topic)));
+        Arguments.require(
+                !subscriptions.containsKey(wireTopic),
+                "topic [" + topic + "] is subscribed twice; join its tags with '||'");
+        subscriptions.put(
+                wireTopic,
+                Subscription.toTags(wireTopic, tags.trim(), context.clock().wallMillis()));
+        return this;
+    }
+
+    /** Where to start without a stored offset. Default: {@code EARLIEST}, or {@code LATEST} for a broadcast consumer. */
+    public ConsumerBuilder startFrom(StartPosition value) {
+        start = value;
+        return this;
+    }
+
+    /** Receives every message, whatever other members do. Offsets are not kept over a restart. */
+    public ConsumerBuilder broadcast() {
+        broadcast = true;
+        return this;
+    }
+
+    /** As {@link #broadcast()}, keeping offsets in a directory that no other consumer uses. */
+    public ConsumerBuilder broadcast(Path directory) {
+        offsetDirectory = directory;
+        return broadcast();
+    }
+
+    /** Starts even if a topic does not exist yet, and consumes it once it does. */
+    public ConsumerBuilder allowMissingTopics() {
+        allowMissingTopics = true;
+        return this;
+    }
+
+    /** The number of listener threads. Default 16. */
+    public ConsumerBuilder threads(int value) {
+        threads = Arguments.inRange("threads", value, 1, 1000);
+        return this;
+    }
+
+    /** Memory for fetched, unprocessed messages, divided among the queues. Default 32 MiB. */
+    public ConsumerBuilder prefetchBytes(int value) {
+        prefetchBytes = Arguments.inRange("prefetchBytes", value, 1, Integer.MAX_VALUE);
+        return this;
+    }
+
+    /** Retries before a message becomes a dead letter. Default 16; unlimited for an ordered listener. */
+    public ConsumerBuilder maxRetries(int value) {
+        maxRetries = Arguments.inRange("maxRetries", value, 0, Integer.MAX_VALUE);
+        return this;
+    }
+
+    /** A fixed delay level for retries through the broker. By default the delay grows from 10 s to 2 h. */
+    public ConsumerBuilder retryDelayLevel(int value) {
+        retryDelayLevel = Arguments.inRange("retryDelayLevel", value, 1, Integer.MAX_VALUE);
+        return this;
+    }
+
+    /** The delay of retries within the consumer, which ordered and broadcast listeners use. Default 1 s. */
+    public ConsumerBuilder localRetryDelay(Duration value) {
+        localRetryDelay = Arguments.duration("localRetryDelay", value);
+        return this;
+    }
+
+    /** A polling consumer commits only when the application calls {@code commit}. */
+    public ConsumerBuilder manualCommit() {
+        autoCommit = false;
+        return this;
+    }
+
+    /** How long {@code close} waits for running listeners. Default 30 s. */
+    public ConsumerBuilder closeTimeout(Duration value) {
+        closeTimeout = Arguments.duration("closeTimeout", value);
+        return this;
+    }
+
+    /** Starts a consumer that calls the listener from several threads, in no particular order. */
+    public PushConsumer listen(MessageListener listener) {
+        return push(ConsumerSettings.Mode.CONCURRENT, DEFAULT_RETRIES, listener);
+    }
+
+    /** Starts a consumer that delivers the messages of each queue one at a time, in order. */
+    public PushConsumer listenInOrder(MessageListener listener) {
+        return push(ConsumerSettings.Mode.ORDERED, Integer.MAX_VALUE, listener);
+    }
+
+    /** Starts a consumer that the application polls. Without a subscription, use {@link PollConsumer#assign}. */
+    public PollConsumer startPolling() {
+        PollConsumer consumer = new PollConsumer(join(ConsumerSettings.Mode.POLL));
+        context.children().addConsumer(consumer, consumer::close);
+        return consumer;
+    }
+
+    private PushConsumer push(ConsumerSettings.Mode mode, int defaultRetries, MessageListener listener) {
+        Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
+        Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");
+        Retries.Policy policy =
+                new Retries.Policy(maxRetries == null ? defaultRetries : maxRetries, retryDelayLevel, localRetryDelay);
+        PushConsumer consumer = new PushConsumer(join(mode), policy, listener, threads);
+        context.children().addConsumer(consumer, consumer::close);
+        consumer.start();
+        return consumer;
+    }
+
+    private GroupMember join(ConsumerSettings.Mode mode) {
+        context.children().checkOpen();
+        GroupMember member = new GroupMember(context, settings(mode));
+        try {
+            member.start();
+            member.awaitJoined(allowMissingTopics);
+            return member;
+        } catch (RuntimeException failure) {
+            member.close();
+            throw failure;
+        }
+    }
+
+    ConsumerSettings settings(ConsumerSettings.Mode mode) {
+        SortedMap<String, Subscription> all = new TreeMap<>(subscriptions);
+        if (mode != ConsumerSettings.Mode.POLL && !broadcast) {
+            all.put(
+                    Names.RETRY + group,
+                    Subscription.toTags(
+                            Names.RETRY + group, "*", context.clock().wallMillis()));
+        }
+        StartPosition defaultStart = broadcast ? StartPosition.LATEST : StartPosition.EARLIEST;
+        return new ConsumerSettings(
+                group,
+                all,
+                mode,
+                broadcast,
+                offsetDirectory,
+                start == null ? defaultStart : start,
+                prefetchBytes,
+                autoCommit,
+                closeTimeout);
+    }
+}

@@ -1,0 +1,174 @@
+package io.pharos.client.consumer;
+
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one long poll in flight for each queue whose share of the prefetch buffer has space. Call it under the consumer's lock. */
+final class Fetcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+    private static final Duration LONG_POLL = Duration.ofSeconds(15);
+    /** Apache RocketMQ checks for expired long polls every 5 s. */
+    private static final Duration PULL_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration BACKOFF = Duration.ofMillis(500);
+    private static final long PROBE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final int MAX_PULL_MESSAGES = 512;
+    private static final int MAX_PULL_BYTES = 256 << 10;
+    private static final int MAX_BUFFERED_MESSAGES = 512;
+
+    private final ConsumerContext context;
+    private final Offsets offsets;
+    private final Inbox inbox;
+
+    Fetcher(ConsumerContext context, Offsets offsets, Inbox inbox) {
+        this.context = context;
+        this.offsets = offsets;
+        this.inbox = inbox;
+    }
+
+    /** Starts the queue's next request, if it needs one. */
+    void fetch(AssignedQueue queue) {
+        if (!isIdle(queue)) {
+            return;
+        }
+        int halfShare = Math.max(1, context.settings.prefetchBytes() / context.queues.size() / 2);
+        if (queue.pullOffset() == AssignedQueue.UNKNOWN) {
+            handle(queue, "offset lookup", offsets.startOffset(queue.id), offset -> {
+                queue.seek(offset);
+                offsets.commitIfDue(queue);
+            });
+        } else if (queue.bufferedBytes() < halfShare && queue.bufferedMessages() < MAX_BUFFERED_MESSAGES) {
+            handle(
+                    queue,
+                    "pull",
+                    pull(queue, MAX_PULL_MESSAGES, Math.min(halfShare, MAX_PULL_BYTES), LONG_POLL),
+                    result -> pulled(queue, result));
+        }
+    }
+
+    /** Brokers report an offset reset in a pull response, so a queue that is stuck with a full buffer still pulls now and then. */
+    void probeIfStalled(AssignedQueue queue) {
+        if (isIdle(queue)
+                && queue.pullOffset() != AssignedQueue.UNKNOWN
+                && context.nowNanos() - queue.lastPullNanos >= PROBE_NANOS) {
+            handle(queue, "pull", pull(queue, 1, 1, Duration.ZERO), result -> {
+                if (result.moved()) {
+                    moved(queue, result.offsets());
+                }
+            });
+        }
+    }
+
+    void seek(AssignedQueue queue, long offset) {
+        queue.seek(offset);
+        fetch(queue);
+    }
+
+    private boolean isIdle(AssignedQueue queue) {
+        return !queue.fetching && !queue.revoked && QueueLocks.mayConsume(context, queue);
+    }
+
+    private CompletableFuture<PullResult> pull(AssignedQueue queue, int maxMessages, int maxBytes, Duration wait) {
+        queue.lastPullNanos = context.nowNanos();
+        // With the subscription in it, a pull does not depend on an earlier heartbeat.
+        int flags = PullMessage.SUBSCRIPTION | (wait.isZero() ? 0 : PullMessage.SUSPEND);
+        PullMessage request = new PullMessage(
+                false,
+                context.settings.group(),
+                queue.id.topic(),
+                queue.id.queueId(),
+                queue.pullOffset(),
+                maxMessages,
+                flags,
+                0,
+                wait.toMillis(),
+                queue.subscription.expression(),
+                queue.subscription.version(),
+                Subscription.TAG,
+                maxBytes);
+        return context.withBroker(
+                queue.id,
+                address -> context.rpc
+                        .call(address, request, PULL_TIMEOUT)
+                        .thenApply(
+                                response -> PullResult.decode(address, response, queue, context.client.namespace())));
+    }
+
+    private void pulled(AssignedQueue queue, PullResult result) {
+        if (result.moved()) {
+            moved(queue, result.offsets());
+        } else if (result.messages().isEmpty() && result.offsets().nextOffset() <= queue.pullOffset()) {
+            // A broker that is stopping, or a slave that may not be read, responds at once. Do not spin.
+            if (context.nowNanos() - queue.lastPullNanos < BACKOFF.toNanos()) {
+                backOff(queue);
+            }
+        } else {
+            queue.append(result.messages(), result.offsets().nextOffset());
+            context.client
+                    .metrics()
+                    .received(
+                            context.groupName(),
+                            context.client.namespace().unwrap(queue.id.topic()),
+                            result.messages().size());
+            inbox.offer(queue);
+        }
+    }
+
+    private void moved(AssignedQueue queue, PullMessage.Answer range) {
+        long from = queue.pullOffset();
+        if (from < range.minOffset() && range.nextOffset() == range.minOffset()) {
+            LOG.warn(
+                    "messages expired before they were consumed group=[{}] queue=[{}] from=[{}] to=[{}]",
+                    context.settings.group(),
+                    queue.id,
+                    from,
+                    range.nextOffset());
+            queue.append(List.of(), range.nextOffset());
+        } else if (context.hasMaster(queue.id)) {
+            LOG.info(
+                    "offset reset by the broker group=[{}] queue=[{}] from=[{}] to=[{}]",
+                    context.settings.group(),
+                    queue.id,
+                    from,
+                    range.nextOffset());
+            queue.seek(range.nextOffset());
+        } else {
+            // The slave lags behind what the master has delivered.
+            backOff(queue);
+        }
+    }
+
+    private <T> void handle(AssignedQueue queue, String name, CompletableFuture<T> request, Consumer<T> onSuccess) {
+        int epoch = queue.epoch;
+        queue.fetching = true;
+        context.guard.when(
+                request,
+                value -> resume(queue, epoch, () -> onSuccess.accept(value)),
+                failure -> resume(queue, epoch, () -> {
+                    queue.delayed = true;
+                    context.failed(name, failure);
+                    context.client.routes().refresh(queue.id.topic());
+                    backOff(queue);
+                }));
+    }
+
+    private void backOff(AssignedQueue queue) {
+        int epoch = queue.epoch;
+        queue.fetching = true;
+        context.guard.after(BACKOFF, () -> resume(queue, epoch, () -> {}));
+    }
+
+    private void resume(AssignedQueue queue, int epoch, Runnable action) {
+        if (queue.epoch == epoch) {
+            queue.fetching = false;
+            action.run();
+            fetch(queue);
+        }
+    }
+}

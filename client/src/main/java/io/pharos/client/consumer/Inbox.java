@@ -1,0 +1,65 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.internal.Futures;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
+
+/** Hands queues with deliverable messages to listener threads and polls, in turn. Call it under the consumer's lock. */
+final class Inbox {
+    private final ConsumerContext context;
+    private final Deque<AssignedQueue> deliverable = new ArrayDeque<>();
+    private final Condition changed;
+    private boolean closed;
+
+    Inbox(ConsumerContext context) {
+        this.context = context;
+        changed = context.guard.newCondition();
+    }
+
+    /** Lists the queue if it has a message to deliver. */
+    void offer(AssignedQueue queue) {
+        if (!queue.listed && isDeliverable(queue)) {
+            queue.listed = true;
+            deliverable.add(queue);
+            changed.signal();
+        }
+    }
+
+    /** Removes the next queue, which the caller offers again after use. Null at the timeout, or once closed. */
+    @Nullable
+    AssignedQueue take(long timeoutNanos) {
+        long remaining = timeoutNanos;
+        while (!closed && (!deliverable.isEmpty() || remaining > 0)) {
+            AssignedQueue queue = deliverable.poll();
+            if (queue != null) {
+                queue.listed = false;
+                if (isDeliverable(queue)) {
+                    return queue;
+                }
+                continue;
+            }
+            try {
+                remaining = changed.awaitNanos(remaining);
+            } catch (InterruptedException interrupted) {
+                throw Futures.interrupted(interrupted);
+            }
+        }
+        return null;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        closed = true;
+        changed.signalAll();
+    }
+
+    private boolean isDeliverable(AssignedQueue queue) {
+        return queue.isDeliverable(context.settings.mode() == ConsumerSettings.Mode.ORDERED)
+                && QueueLocks.mayConsume(context, queue);
+    }
+}

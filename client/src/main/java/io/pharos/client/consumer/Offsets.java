@@ -1,0 +1,88 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.internal.Route;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.MessageQueue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds where to start in a queue, and commits progress. Call it under the consumer's lock. */
+final class Offsets {
+    /** An unchanged offset is committed again, because a broker crash or the previous owner may have moved it back. */
+    private static final long RECOMMIT_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+
+    private final ConsumerContext context;
+    private final OffsetStore store;
+    private final Map<String, Set<MessageQueue>> initialQueues = new HashMap<>();
+
+    Offsets(ConsumerContext context, OffsetStore store) {
+        this.context = context;
+        this.store = store;
+    }
+
+    void routeChanged(String topic, Route route) {
+        initialQueues.computeIfAbsent(topic, unused -> Set.copyOf(route.readable()));
+    }
+
+    CompletableFuture<Long> startOffset(MessageQueue queue) {
+        StartPosition fallback = startPosition(queue);
+        return store.load(queue)
+                .thenCompose(stored -> stored.isPresent()
+                        ? CompletableFuture.completedFuture(stored.getAsLong())
+                        : lookUp(queue, fallback));
+    }
+
+    private StartPosition startPosition(MessageQueue queue) {
+        if (queue.topic().equals(context.settings.retryTopic())) {
+            return StartPosition.EARLIEST;
+        }
+        // Producers may find a new queue before this consumer does. Its end would be after their messages.
+        boolean addedLater =
+                !initialQueues.getOrDefault(queue.topic(), Set.of()).contains(queue);
+        return addedLater && context.settings.start() == StartPosition.LATEST
+                ? StartPosition.at(Instant.ofEpochMilli(context.startMillis).minus(MAX_CLOCK_SKEW))
+                : context.settings.start();
+    }
+
+    CompletableFuture<Long> lookUp(MessageQueue queue, StartPosition position) {
+        // The three lookups have the same response header.
+        return context.call(queue, position.lookup(queue))
+                .thenApply(response ->
+                        Math.max(0, GetMaxOffset.Answer.from(response.ext()).offset()));
+    }
+
+    /** The periodic commit. */
+    void commitIfDue(AssignedQueue queue) {
+        boolean due = queue.consumedOffset() != queue.committedOffset
+                || context.nowNanos() - queue.committedNanos >= RECOMMIT_NANOS;
+        if (due && context.settings.autoCommit() && !queue.revoked && queue.lastCommit.isDone()) {
+            context.guard.when(commit(queue, queue.consumedOffset()), done -> {}, failure -> {
+                queue.committedOffset = AssignedQueue.UNKNOWN;
+                context.failed("offset commit", failure);
+            });
+        }
+    }
+
+    /** Commits after the queue's previous commit has ended, so that the two cannot be reordered. */
+    CompletableFuture<?> commit(AssignedQueue queue, long offset) {
+        if (offset == AssignedQueue.UNKNOWN || !QueueLocks.mayConsume(context, queue)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        queue.committedOffset = offset;
+        queue.committedNanos = context.nowNanos();
+        queue.lastCommit =
+                queue.lastCommit.handle((done, failure) -> offset).thenCompose(value -> store.store(queue.id, value));
+        return queue.lastCommit;
+    }
+
+    /** Blocks; call it without the lock. */
+    void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,67 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.error.CorruptMessageException;
+import io.pharos.client.internal.Namespace;
+import io.pharos.client.internal.Rpc;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A decoded pull response.
+ *
+ * @param moved whether the broker directs the consumer to another offset
+ */
+record PullResult(boolean moved, PullMessage.Answer offsets, List<PulledMessage> messages) {
+    static PullResult decode(String address, Command response, AssignedQueue queue, Namespace namespace) {
+        List<PulledMessage> messages = switch (response.code()) {
+            case ResponseCode.PULL_NOT_FOUND, ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
+                List.of();
+            default -> messages(Rpc.checked(address, response).body(), queue, namespace);
+        };
+        return new PullResult(
+                response.code() == ResponseCode.PULL_OFFSET_MOVED, PullMessage.Answer.from(response.ext()), messages);
+    }
+
+    private static List<PulledMessage> messages(ByteBuffer body, AssignedQueue queue, Namespace namespace) {
+        MessageQueue source = namespace.unwrap(queue.id);
+        boolean retried = source.topic().startsWith(Names.RETRY);
+        List<PulledMessage> messages = new ArrayList<>();
+        int at = body.position();
+        while (at < body.limit()) {
+            MessageRecord record = MessageRecord.at(body, at, body.limit());
+            if (record == null) {
+                throw new CorruptMessageException(
+                        "a pull from " + source
+                                + " returned a corrupt record; check the broker's store, or reset the offset past it",
+                        null);
+            }
+            at += record.size();
+            if (matches(record, queue.subscription.tags())) {
+                String origin =
+                        retried ? MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC) : null;
+                // The copy keeps one retained message from retaining the whole response.
+                messages.add(new PulledMessage(
+                        record.copy(), origin == null ? source.topic() : namespace.unwrap(origin), source, 0));
+            }
+        }
+        return messages;
+    }
+
+    /** Brokers compare only the hashes of tags. */
+    private static boolean matches(MessageRecord record, Set<String> tags) {
+        if (tags.isEmpty()) {
+            return true;
+        }
+        String tag = MessageProperties.get(record.properties(), MessageProperties.TAGS);
+        return tag != null && tags.contains(tag);
+    }
+}

@@ -1,0 +1,98 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.internal.Heartbeats;
+import io.pharos.client.internal.Route;
+import io.pharos.protocol.broker.GetConsumerListByGroup;
+import io.pharos.protocol.broker.MessageQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Computes this member's share of one topic's queues. Call it under the consumer's lock. */
+final class Rebalancer {
+    /** Covers a lost notification. */
+    private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final String topic;
+    private final ConsumerContext context;
+    private final Heartbeats heartbeats;
+    private final Assignment assignment;
+    private boolean needed = true;
+    private boolean inFlight;
+    private long lastNanos;
+    private int failures;
+
+    Rebalancer(String topic, ConsumerContext context, Heartbeats heartbeats, Assignment assignment) {
+        this.topic = topic;
+        this.context = context;
+        this.heartbeats = heartbeats;
+        this.assignment = assignment;
+    }
+
+    /** Contiguous blocks of the sorted queues for the sorted members, as Apache's {@code AllocateMessageQueueAveragely}. */
+    static List<MessageQueue> allocate(List<MessageQueue> queues, List<String> members, String self) {
+        int index = members.stream().sorted().toList().indexOf(self);
+        int each = queues.size() / members.size();
+        int extra = queues.size() % members.size();
+        int first = index * each + Math.min(index, extra);
+        return queues.subList(first, first + each + (index < extra ? 1 : 0));
+    }
+
+    /** The members or the route may have changed. */
+    void trigger() {
+        needed = true;
+        runIfDue();
+    }
+
+    void runIfDue() {
+        Route route = context.routes.get(topic);
+        if (route == null || inFlight || (!needed && context.nowNanos() - lastNanos < PERIOD_NANOS)) {
+            return;
+        }
+        List<String> brokers =
+                route.addresses().stream().filter(heartbeats::isRegistered).toList();
+        if (route.exists() && brokers.isEmpty()) {
+            return;
+        }
+        needed = false;
+        lastNanos = context.nowNanos();
+        if (context.settings.broadcast() || !route.exists()) {
+            assignment.assign(topic, route.readable());
+        } else {
+            requestMembers(brokers.get(failures % brokers.size()));
+        }
+    }
+
+    private void requestMembers(String address) {
+        inFlight = true;
+        CompletableFuture<List<String>> request = context.rpc
+                .callChecked(
+                        address, new GetConsumerListByGroup(context.settings.group()), context.client.requestTimeout())
+                .thenApply(response ->
+                        GetConsumerListByGroup.Answer.decode(response.body()).clientIds());
+        context.guard.when(
+                request,
+                members -> {
+                    if (!members.contains(context.clientId)) {
+                        retryLater(address);
+                        return;
+                    }
+                    inFlight = false;
+                    failures = 0;
+                    assignment.assign(topic, allocate(context.route(topic).readable(), members, context.clientId));
+                    runIfDue();
+                },
+                failure -> {
+                    context.failed("member list request", failure);
+                    retryLater(address);
+                });
+    }
+
+    /** The current queues stay assigned meanwhile. */
+    private void retryLater(String address) {
+        inFlight = false;
+        needed = true;
+        failures++;
+        heartbeats.invalidate(address);
+    }
+}

@@ -1,0 +1,14 @@
+package io.pharos.client.error;
+
+/** A name, message or setting is not valid. Nothing was sent, and a retry cannot succeed. */
+public final class InvalidArgumentException extends PharosException {
+    private static final long serialVersionUID = 1L;
+
+    public InvalidArgumentException(String message) {
+        super(message, null);
+    }
+
+    public InvalidArgumentException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

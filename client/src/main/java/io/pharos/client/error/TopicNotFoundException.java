@@ -1,0 +1,14 @@
+package io.pharos.client.error;
+
+/** No running broker has the topic. */
+public final class TopicNotFoundException extends PharosException {
+    private static final long serialVersionUID = 1L;
+
+    public TopicNotFoundException(String topic) {
+        super(
+                "topic [" + topic
+                        + "] does not exist on any running broker; check the name, or create it with 'pharos topic create "
+                        + topic + "'",
+                null);
+    }
+}

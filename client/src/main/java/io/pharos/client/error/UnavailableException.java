@@ -1,0 +1,12 @@
+package io.pharos.client.error;
+
+import org.jspecify.annotations.Nullable;
+
+/** A server could not be reached, or did not respond in time. A message may have been stored all the same. */
+public final class UnavailableException extends PharosException {
+    private static final long serialVersionUID = 1L;
+
+    public UnavailableException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

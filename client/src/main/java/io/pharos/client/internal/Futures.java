@@ -1,0 +1,52 @@
+package io.pharos.client.internal;
+
+import io.pharos.client.error.ClientInterruptedException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.UnavailableException;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Turns futures into blocking calls with the client's exceptions. */
+public final class Futures {
+    private Futures() {}
+
+    /** Waits for a future that has a timeout of its own. */
+    public static <T> T join(CompletableFuture<T> future) {
+        try {
+            return future.get();
+        } catch (InterruptedException interrupted) {
+            throw interrupted(interrupted);
+        } catch (ExecutionException failed) {
+            throw typed(failed);
+        }
+    }
+
+    /** Restores the interrupt flag and returns the exception to throw. */
+    public static ClientInterruptedException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new ClientInterruptedException(cause);
+    }
+
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)
+                ? unwrap(cause)
+                : failure;
+    }
+
+    public static PharosException typed(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return cause instanceof PharosException known
+                ? known
+                : new UnavailableException(
+                        cause.getMessage()
+                                + "; check that the broker is running and its advertised address is reachable",
+                        cause);
+    }
+
+    public static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,153 @@
+package io.pharos.client.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.message.MessageProperties;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A message to send. Immutable: each {@code with} method returns a copy. Invalid values throw {@link InvalidArgumentException}. */
+public final class Message {
+    private final String topic;
+    private final byte[] body;
+    private final @Nullable String tag;
+    private final List<String> keys;
+    private final Map<String, String> properties;
+    private final @Nullable String orderingKey;
+    private final int delayLevel;
+
+    private Message(
+            String topic,
+            byte[] body,
+            @Nullable String tag,
+            List<String> keys,
+            Map<String, String> properties,
+            @Nullable String orderingKey,
+            int delayLevel) {
+        this.topic = topic;
+        this.body = body;
+        this.tag = tag;
+        this.keys = keys;
+        this.properties = properties;
+        this.orderingKey = orderingKey;
+        this.delayLevel = delayLevel;
+    }
+
+    /** A message with a copy of the bytes as its body. */
+    public static Message of(String topic, byte[] body) {
+        return owning(topic, body.clone());
+    }
+
+    /** A message with a UTF-8 body. */
+    public static Message of(String topic, String body) {
+        return owning(topic, body.getBytes(UTF_8));
+    }
+
+    private static Message owning(String topic, byte[] body) {
+        Arguments.require(body.length > 0, "the body is empty, which brokers reject; send at least one byte");
+        return new Message(Arguments.topic(topic), body, null, List.of(), Map.of(), null, 0);
+    }
+
+    /** Sets the tag that consumers filter by. */
+    public Message withTag(String value) {
+        checkText("tag", value);
+        Arguments.require(
+                !value.contains("||") && value.equals(value.trim()),
+                "no subscription can match a tag with '||' or surrounding spaces; remove them");
+        return new Message(topic, body, value, keys, properties, orderingKey, delayLevel);
+    }
+
+    /** Sets the keys that the message can be looked up by. They do not affect order. */
+    public Message withKeys(String... values) {
+        for (String key : values) {
+            checkText("key", key);
+            Arguments.require(
+                    key.indexOf(' ') < 0,
+                    "a key cannot contain a space, which separates keys; pass several keys instead");
+        }
+        return new Message(topic, body, tag, List.of(values), properties, orderingKey, delayLevel);
+    }
+
+    /** Adds or replaces an application property. */
+    public Message withProperty(String name, String value) {
+        checkText("property name", name);
+        checkText("property value", value);
+        if (SystemProperties.NAMES.contains(name)) {
+            throw new InvalidArgumentException("property [" + name + "] is reserved by RocketMQ; choose another name");
+        }
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        all.put(name, value);
+        return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), orderingKey, delayLevel);
+    }
+
+    /** Messages of one producer with the same ordering key go to one queue, in the order of the send calls. */
+    public Message withOrderingKey(String value) {
+        checkText("ordering key", value);
+        return new Message(topic, body, tag, keys, properties, value, delayLevel);
+    }
+
+    /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
+    public Message withDelayLevel(int level) {
+        Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
+        return new Message(topic, body, tag, keys, properties, orderingKey, level);
+    }
+
+    public String topic() {
+        return topic;
+    }
+
+    /** A copy of the body. */
+    public byte[] body() {
+        return body.clone();
+    }
+
+    /** A read-only view of the body. */
+    public ByteBuffer bodyBuffer() {
+        return ByteBuffer.wrap(body).asReadOnlyBuffer();
+    }
+
+    public Optional<String> tag() {
+        return Optional.ofNullable(tag);
+    }
+
+    public List<String> keys() {
+        return keys;
+    }
+
+    public Map<String, String> properties() {
+        return properties;
+    }
+
+    public Optional<String> orderingKey() {
+        return Optional.ofNullable(orderingKey);
+    }
+
+    public int delayLevel() {
+        return delayLevel;
+    }
+
+    @Override
+    public String toString() {
+        return "Message[topic=" + topic + ", bodyBytes=" + body.length + "]";
+    }
+
+    private static void checkText(String what, String text) {
+        if (text.isEmpty()) {
+            throw new InvalidArgumentException("an empty " + what + " cannot be stored; leave it out");
+        }
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) <= MessageProperties.END) {
+                throw new InvalidArgumentException(what + " [" + Quoted.bounded(text)
+                        + "] contains U+0000, U+0001 or U+0002, which the wire format reserves; encode it first");
+            }
+        }
+    }
+}

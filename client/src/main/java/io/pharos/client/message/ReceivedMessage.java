@@ -1,0 +1,75 @@
+package io.pharos.client.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.client.error.CorruptMessageException;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.message.MessageProperties;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A message delivered to a consumer. Immutable. Applications may implement it in their tests. */
+public interface ReceivedMessage {
+    /** The topic that the producer sent to, for a retried message too. */
+    String topic();
+
+    /** The queue it was read from; for a retried message, a queue of the group's retry topic. */
+    MessageQueue queue();
+
+    long queueOffset();
+
+    /** The id in the producer's receipt. Redeliveries keep it, so it identifies duplicates. */
+    String messageId();
+
+    /**
+     * A copy of the body, decompressed.
+     *
+     * @throws CorruptMessageException when it cannot be decompressed
+     */
+    byte[] body();
+
+    /** {@link #body()} as UTF-8 text. */
+    default String text() {
+        return new String(body(), UTF_8);
+    }
+
+    /** A read-only view of the body as the broker stores it, possibly compressed. */
+    ByteBuffer storedBody();
+
+    /** One property, of the application or the system. */
+    Optional<String> property(String name);
+
+    /** All properties, those of the system included. */
+    Map<String, String> allProperties();
+
+    /** The application's properties. */
+    default Map<String, String> properties() {
+        Map<String, String> own = new LinkedHashMap<>(allProperties());
+        own.keySet().removeAll(SystemProperties.NAMES);
+        return Collections.unmodifiableMap(own);
+    }
+
+    default Optional<String> tag() {
+        return property(MessageProperties.TAGS);
+    }
+
+    default List<String> keys() {
+        return property(MessageProperties.KEYS)
+                .map(keys -> List.of(keys.trim().split(" +", -1)))
+                .orElse(List.of());
+    }
+
+    /** How often consuming it has failed before. */
+    int retries();
+
+    /** When it was sent, by the producer's clock. */
+    Instant bornTime();
+
+    /** When it was stored, by the broker's clock. */
+    Instant storeTime();
+}

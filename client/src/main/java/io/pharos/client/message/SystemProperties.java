@@ -1,0 +1,37 @@
+package io.pharos.client.message;
+
+import java.util.Set;
+
+/** Property names that brokers and clients interpret, and that applications therefore cannot set. */
+final class SystemProperties {
+    static final Set<String> NAMES = Set.of(
+            "KEYS",
+            "TAGS",
+            "WAIT",
+            "DELAY",
+            "UNIQ_KEY",
+            "RETRY_TOPIC",
+            "REAL_TOPIC",
+            "REAL_QID",
+            "TRAN_MSG",
+            "PGROUP",
+            "ORIGIN_MESSAGE_ID",
+            "MSG_REGION",
+            "TRACE_ON",
+            "CLUSTER",
+            "POP_CK",
+            "MIN_OFFSET",
+            "MAX_OFFSET",
+            "RECONSUME_TIME",
+            "MAX_RECONSUME_TIMES",
+            "CONSUME_START_TIME",
+            "TIMER_DELAY_SEC",
+            "TIMER_DELAY_MS",
+            "TIMER_DELIVER_MS",
+            "INNER_MULTI_DISPATCH",
+            "INNER_NUM",
+            "INNER_BASE",
+            "__SHARDINGKEY");
+
+    private SystemProperties() {}
+}

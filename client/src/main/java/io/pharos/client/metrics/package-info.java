@@ -1,0 +1,5 @@
+/** Optional client metrics. */
+@NullMarked
+package io.pharos.client.metrics;
+
+import org.jspecify.annotations.NullMarked;

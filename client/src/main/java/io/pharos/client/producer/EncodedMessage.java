@@ -1,0 +1,35 @@
+package io.pharos.client.producer;
+
+import io.pharos.protocol.message.BatchBody;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message in wire form.
+ *
+ * @param properties UTF-8
+ * @param body compressed as {@code sysFlag} says
+ * @param orderingHash the hash of the ordering key; null for an unordered message
+ */
+record EncodedMessage(
+        String id,
+        ByteBuffer properties,
+        ByteBuffer body,
+        int sysFlag,
+        long bornMillis,
+        boolean delayed,
+        @Nullable Integer orderingHash) {
+    private static final int ENTRY_HEADER_BYTES = 22;
+
+    /** Its size in a batch. */
+    int wireBytes() {
+        return ENTRY_HEADER_BYTES + body.remaining() + properties.remaining();
+    }
+
+    /** Appends it in the format of {@link BatchBody}. Magic, checksum and user flag are 0. */
+    void writeTo(ByteBuffer batch) {
+        batch.putInt(wireBytes()).putInt(0).putInt(0).putInt(0);
+        batch.putInt(body.remaining()).put(body.duplicate());
+        batch.putShort((short) properties.remaining()).put(properties.duplicate());
+    }
+}

@@ -1,0 +1,80 @@
+package io.pharos.client.producer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.base.Clock;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.internal.BodyCodec;
+import io.pharos.client.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import java.nio.ByteBuffer;
+import java.time.ZoneId;
+
+/** Validates, compresses and encodes messages on the sender's thread. Thread-safe. */
+final class MessageEncoder {
+    /** Leaves space for the properties that brokers add when they store or retry a message. */
+    private static final int MAX_PROPERTY_BYTES = MessageProperties.MAX_BYTES - 1024;
+
+    private final ProducerSettings settings;
+    private final Clock clock;
+    private final MessageIds ids = new MessageIds(ZoneId.systemDefault());
+    private final int compressionFlag;
+
+    MessageEncoder(ProducerSettings settings, Clock clock) {
+        this.settings = settings;
+        this.clock = clock;
+        compressionFlag = switch (settings.compression()) {
+            case NONE -> 0;
+            case ZLIB -> BodyCodec.ZLIB;
+            case LZ4 -> BodyCodec.LZ4;
+            case ZSTD -> BodyCodec.ZSTD;
+        };
+    }
+
+    EncodedMessage encode(Message message) {
+        ByteBuffer body = message.bodyBuffer();
+        if (body.remaining() > settings.maxMessageBytes()) {
+            throw new InvalidArgumentException(
+                    "the body has " + body.remaining() + " bytes, the limit is " + settings.maxMessageBytes()
+                            + "; split it, or raise maxMessageBytes and the broker's maxMessageSize");
+        }
+        int sysFlag = 0;
+        if (compressionFlag != 0 && body.remaining() >= settings.compressFromBytes()) {
+            byte[] compressed = BodyCodec.compress(compressionFlag, message.body());
+            if (compressed.length < body.remaining()) {
+                body = ByteBuffer.wrap(compressed);
+                sysFlag = compressionFlag;
+            }
+        }
+        long now = clock.wallMillis();
+        String id = ids.next(now);
+        return new EncodedMessage(
+                id,
+                properties(message, id),
+                body,
+                sysFlag,
+                now,
+                message.delayLevel() > 0,
+                message.orderingKey().map(String::hashCode).orElse(null));
+    }
+
+    private static ByteBuffer properties(Message message, String id) {
+        StringBuilder text = new StringBuilder(64);
+        MessageProperties.append(text, MessageProperties.UNIQUE_KEY, id);
+        message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
+        message.orderingKey().ifPresent(key -> MessageProperties.append(text, "__SHARDINGKEY", key));
+        if (!message.keys().isEmpty()) {
+            MessageProperties.append(text, MessageProperties.KEYS, String.join(" ", message.keys()));
+        }
+        if (message.delayLevel() > 0) {
+            MessageProperties.append(text, MessageProperties.DELAY, Integer.toString(message.delayLevel()));
+        }
+        message.properties().forEach((name, value) -> MessageProperties.append(text, name, value));
+        byte[] bytes = text.toString().getBytes(UTF_8);
+        if (bytes.length > MAX_PROPERTY_BYTES) {
+            throw new InvalidArgumentException("tag, keys and properties have " + bytes.length + " bytes, the limit is "
+                    + MAX_PROPERTY_BYTES + "; move data into the body");
+        }
+        return ByteBuffer.wrap(bytes);
+    }
+}

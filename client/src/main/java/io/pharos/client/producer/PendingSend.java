@@ -1,0 +1,54 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.error.PharosException;
+import io.pharos.client.message.SendReceipt;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A message between the send call and its outcome. Mutable fields are guarded by its {@link TopicSender}. */
+final class PendingSend {
+    /** Heap taken by the objects around the message's bytes. */
+    private static final int OVERHEAD_BYTES = 400;
+
+    final EncodedMessage message;
+    final long startNanos;
+    /** The application has no access to the future, so any thread may complete it. */
+    final boolean synchronous;
+
+    final CompletableFuture<SendReceipt> future = new CompletableFuture<>();
+
+    SendBuffer.@Nullable Generation generation;
+    /** Must be sent in a request of its own. */
+    boolean solo;
+    /** Its outcome is decided, although a request with it may still be in flight. */
+    boolean finished;
+    /** The name of the broker, for each rejection. */
+    List<String> rejectedBy = List.of();
+
+    @Nullable
+    SendReceipt receipt;
+
+    @Nullable
+    PharosException failure;
+
+    PendingSend(EncodedMessage message, long startNanos, boolean synchronous) {
+        this.message = message;
+        this.startNanos = startNanos;
+        this.synchronous = synchronous;
+        solo = message.delayed();
+    }
+
+    int heapBytes() {
+        return message.wireBytes() + OVERHEAD_BYTES;
+    }
+
+    void completeFuture() {
+        if (receipt != null) {
+            future.complete(receipt);
+        } else {
+            future.completeExceptionally(Objects.requireNonNull(failure));
+        }
+    }
+}

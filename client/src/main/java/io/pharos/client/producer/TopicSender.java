@@ -1,0 +1,286 @@
+package io.pharos.client.producer;
+
+import io.pharos.base.Scheduler;
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Guard;
+import io.pharos.client.internal.Route;
+import io.pharos.client.internal.Routes;
+import io.pharos.client.internal.Rpc;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.ResponseCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the messages of one topic. A message leaves at once when a broker has capacity; otherwise it waits in a lane and
+ * leaves in a batch when a response arrives. There is no linger timer and no sender thread. Thread-safe.
+ */
+final class TopicSender {
+    /** The resolution of deadlines and retries. The timer runs only while messages are pending. */
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    private static final int MIN_REJECTIONS = 3;
+
+    private final String topic;
+    private final String wireTopic;
+    private final ClientContext context;
+    private final ProducerSettings settings;
+    private final Rpc rpc;
+    private final Completions completions;
+    private final Guard guard;
+    private final Lane unordered = new Lane();
+    private final OrderedLanes ordered = new OrderedLanes();
+    private final QueueSelector selector = new QueueSelector();
+    private final Set<Batch> inFlight = new HashSet<>();
+    private final List<Scheduler.Cancellation> watches = new ArrayList<>();
+
+    private @Nullable Route route;
+    private @Nullable PharosException lastFailure;
+    private boolean topicExists;
+    private boolean ticking;
+    private int pending;
+
+    TopicSender(String topic, ClientContext context, ProducerSettings settings, Rpc rpc, Completions completions) {
+        this.topic = topic;
+        this.context = context;
+        this.settings = settings;
+        this.rpc = rpc;
+        this.completions = completions;
+        wireTopic = Arguments.topic(context.namespace().wrap(topic));
+        guard = new Guard(context.scheduler());
+    }
+
+    void add(PendingSend send) {
+        guard.run(() -> {
+            if (watches.isEmpty()) {
+                watch(wireTopic, this::routeChanged);
+            }
+            pending++;
+            if (send.message.orderingHash() == null) {
+                unordered.add(send);
+                dispatchUnordered(send.startNanos);
+            } else {
+                ordered.add(send);
+                dispatchOrdered(send.startNanos);
+            }
+            scheduleTick();
+        });
+    }
+
+    List<String> masters() {
+        return guard.get(() -> selector.brokers().values().stream()
+                .map(broker -> broker.address)
+                .toList());
+    }
+
+    void close() {
+        guard.run(() -> watches.forEach(Scheduler.Cancellation::cancel));
+    }
+
+    private void watch(String name, Consumer<Route> handler) {
+        watches.add(context.routes().watch(name, update -> guard.run(() -> handler.accept(update))));
+    }
+
+    private void routeChanged(Route update) {
+        topicExists = update.exists();
+        if (topicExists || !settings.autoCreateTopics()) {
+            use(update);
+            return;
+        }
+        watch(Batch.TEMPLATE_TOPIC, template -> {
+            if (!topicExists) {
+                use(template.asTemplateFor(wireTopic, Batch.NEW_TOPIC_QUEUES));
+            }
+        });
+    }
+
+    private void use(Route update) {
+        route = update;
+        selector.update(update);
+        ordered.update(update, context.clock().monotonicNanos());
+        dispatch();
+    }
+
+    private void dispatch() {
+        long now = context.clock().monotonicNanos();
+        dispatchUnordered(now);
+        dispatchOrdered(now);
+    }
+
+    private void dispatchUnordered(long nowNanos) {
+        while (!unordered.isEmpty()) {
+            // Ordered requests share the window, and must not keep an idle unordered lane waiting.
+            MessageQueue queue = selector.select(
+                    unordered.requests == 0 || unordered.hasFullBatch(settings.maxBatchBytes()), nowNanos);
+            if (queue == null) {
+                return;
+            }
+            send(unordered, queue, Objects.requireNonNull(selector.brokers().get(queue.brokerName())));
+        }
+    }
+
+    private void dispatchOrdered(long nowNanos) {
+        ordered.forEachReady((queue, lane) -> {
+            BrokerWindow broker = selector.brokers().get(queue.brokerName());
+            if (broker != null && !broker.isBackingOff(nowNanos)) {
+                send(lane, queue, broker);
+            }
+        });
+    }
+
+    private void send(Lane lane, MessageQueue queue, BrokerWindow broker) {
+        Batch batch = new Batch(
+                lane.takeBatch(settings.maxBatchBytes()),
+                lane,
+                queue,
+                broker,
+                context.clock().monotonicNanos());
+        inFlight.add(batch);
+        lane.requests++;
+        broker.started(batch.bytes);
+        // Giving up early helps only if another broker can take the messages; otherwise it just creates duplicates.
+        Duration timeout = candidates(batch).size() > 1
+                ? Collections.min(
+                        List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
+                : settings.sendTimeout();
+        guard.when(
+                rpc.callChecked(broker.address, batch.toRequest(settings), timeout)
+                        .thenApply(response -> SendMessage.Answer.from(response.ext())),
+                response -> acknowledged(batch, response),
+                failure -> failed(batch, failure));
+    }
+
+    /** The brokers that may store the batch. */
+    private Set<String> candidates(Batch batch) {
+        return batch.lane == unordered ? selector.brokers().keySet() : Set.of(batch.queue.brokerName());
+    }
+
+    private void ended(Batch batch) {
+        inFlight.remove(batch);
+        batch.lane.requests--;
+        batch.broker.ended(batch.bytes);
+    }
+
+    private void acknowledged(Batch batch, SendMessage.Answer response) {
+        ended(batch);
+        batch.broker.succeeded();
+        lastFailure = null;
+        List<PendingSend> sends = batch.acknowledge(topic, response);
+        context.metrics().sent(topic, sends.size(), context.clock().monotonicNanos() - batch.startNanos);
+        complete(sends);
+        dispatch();
+    }
+
+    private void failed(Batch batch, PharosException cause) {
+        ended(batch);
+        SendFailure kind = SendFailure.of(cause, batch.sends.size());
+        PharosException failure =
+                cause instanceof BrokerException response && response.code() == ResponseCode.TOPIC_NOT_EXIST
+                        ? new TopicNotFoundException(wireTopic)
+                        : cause;
+        if (kind == SendFailure.TRANSIENT || kind == SendFailure.REJECTED) {
+            lastFailure = failure;
+            batch.broker.failed(context.clock().monotonicNanos());
+            context.routes().refresh(wireTopic);
+        }
+        List<PendingSend> retried = new ArrayList<>();
+        List<PendingSend> rejected = new ArrayList<>();
+        for (PendingSend send : batch.sends) {
+            if (!send.finished) {
+                send.solo |= kind == SendFailure.SPLIT;
+                boolean isFinal =
+                        kind == SendFailure.FINAL || (kind == SendFailure.REJECTED && recordRejection(send, batch));
+                (isFinal ? rejected : retried).add(send);
+            }
+        }
+        batch.lane.putBack(retried);
+        context.metrics().sendRetried(topic, retried.size());
+        fail(rejected, () -> failure);
+        dispatch();
+    }
+
+    /** Returns whether every broker that could store the message has rejected it. */
+    private boolean recordRejection(PendingSend send, Batch batch) {
+        send.rejectedBy = new ArrayList<>(send.rejectedBy);
+        send.rejectedBy.add(batch.queue.brokerName());
+        return send.rejectedBy.size() >= MIN_REJECTIONS && send.rejectedBy.containsAll(candidates(batch));
+    }
+
+    private void scheduleTick() {
+        if (!ticking && pending > 0) {
+            ticking = true;
+            guard.after(TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        scheduleTick();
+        long now = context.clock().monotonicNanos();
+        if (route != null) {
+            ordered.update(route, now);
+            if (!topicExists || route.writable().isEmpty()) {
+                context.routes().refresh(wireTopic);
+            }
+        }
+        expire(now);
+        dispatch();
+    }
+
+    private void expire(long nowNanos) {
+        PharosException problem = route == null ? null : route.problem(wireTopic);
+        long limit = Math.min(
+                settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : Routes.NEW_TOPIC_GRACE.toNanos());
+        Predicate<PendingSend> overdue = send -> !send.finished && nowNanos - send.startNanos >= limit;
+        List<PendingSend> expired = new ArrayList<>();
+        inFlight.forEach(batch -> batch.sends.stream().filter(overdue).forEach(expired::add));
+        unordered.remove(overdue, expired);
+        ordered.all().forEach(lane -> lane.remove(overdue, expired));
+        fail(expired, () -> problem != null ? problem : timedOut());
+    }
+
+    private PharosException timedOut() {
+        if (route == null) {
+            return context.routes().unreachable();
+        }
+        String reason = lastFailure != null
+                ? lastFailure.getMessage()
+                : "its broker is down or too slow; check it with 'pharos doctor', or raise sendTimeout";
+        if (route.writable().isEmpty()) {
+            reason = "the topic has no writable queue; 'pharos explain " + wireTopic + "' says why";
+        }
+        return new UnavailableException(
+                "a message to topic [" + wireTopic + "] was not acknowledged within "
+                        + settings.sendTimeout().toMillis() + " ms: " + reason,
+                lastFailure);
+    }
+
+    private void fail(List<PendingSend> sends, Supplier<PharosException> reason) {
+        if (!sends.isEmpty()) {
+            PharosException failure = reason.get();
+            sends.forEach(send -> send.failure = failure);
+            context.metrics().sendFailed(topic, sends.size());
+            complete(sends);
+        }
+    }
+
+    private void complete(List<PendingSend> sends) {
+        pending -= sends.size();
+        completions.complete(sends);
+    }
+}

@@ -1,0 +1,85 @@
+package io.pharos.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PollConsumer;
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.protocol.broker.MessageQueue;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+
+@NullUnmarked
+class PollConsumerTest extends ClusterFixture {
+    @Test
+    void assignsSeeksAndCommitsInBothDirections() {
+        send(cluster.topic("Manual", 1), 0, 10);
+        MessageQueue queue = client.queues("Manual").get(0);
+        PollConsumer consumer = client.consumer("manual").manualCommit().startPolling();
+        consumer.assign(List.of(queue));
+
+        assertThat(pollText(consumer, 6)).isEqualTo(numbers(0, 6));
+        assertThat(cluster.offset("manual", "Manual")).isEqualTo(-1);
+        consumer.commit();
+        assertThat(cluster.offset("manual", "Manual")).isEqualTo(6);
+        consumer.seek(queue, 2);
+        assertThat(pollText(consumer, 2)).isEqualTo(numbers(2, 4));
+        consumer.commit(queue, 3);
+        consumer.seek(queue, StartPosition.at(Instant.EPOCH));
+        assertThat(consumer.position(queue)).isZero();
+        consumer.seek(queue, StartPosition.LATEST);
+        assertThat(consumer.position(queue)).isEqualTo(10);
+        assertThatThrownBy(() -> consumer.assign(List.of(new MessageQueue("Manual", "a", 1))))
+                .isInstanceOf(InvalidArgumentException.class);
+        consumer.close();
+        assertThat(cluster.offset("manual", "Manual")).isEqualTo(3);
+    }
+
+    @Test
+    void autoCommitCoversOnlyProcessedPolls() {
+        send(cluster.topic("Auto", 1), 0, 10);
+        ConsumerBuilder builder = client.consumer("auto").subscribe("Auto");
+        try (PollConsumer first = builder.startPolling()) {
+            poll(first, 4);
+        }
+        PollConsumer second = builder.startPolling();
+        assertThat(pollText(second, 2)).isEqualTo(numbers(4, 6));
+        poll(second, 1);
+        CompletableFuture.runAsync(second::close, task -> new Thread(task).start())
+                .join();
+
+        assertThat(cluster.offset("auto", "Auto")).isEqualTo(6);
+    }
+
+    @Test
+    void membersRebalanceOnJoinRouteChangeAndLeave() {
+        ConsumerBuilder builder = client.consumer("shared").subscribe(cluster.topic("Shared", 2));
+        PollConsumer first = builder.startPolling();
+        PollConsumer second = builder.startPolling();
+        await().until(() -> first.assignment().size() == 1);
+        cluster.topic("Shared", 6);
+        await().until(() ->
+                first.assignment().size() == 3 && second.assignment().size() == 3);
+        assertThat(first.assignment()).doesNotContainAnyElementsOf(second.assignment());
+        second.close();
+        await().until(() -> first.assignment().size() == 6);
+    }
+
+    @Test
+    void latestDoesNotSkipTheMessageThatCreatesTheTopic() {
+        PollConsumer consumer = client.consumer("latest")
+                .subscribe("Later")
+                .allowMissingTopics()
+                .startFrom(StartPosition.LATEST)
+                .prefetchBytes(1)
+                .startPolling();
+        send("Later", 0, 5);
+        assertThat(pollText(consumer, 5)).isEqualTo(numbers(0, 5));
+    }
+}

@@ -1,0 +1,113 @@
+package io.pharos.client;
+
+import io.pharos.base.Scheduler;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Children;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Namespace;
+import io.pharos.client.internal.Route;
+import io.pharos.client.internal.Routes;
+import io.pharos.client.internal.Rpc;
+import io.pharos.client.metrics.ClientMetrics;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.route.BrokerData;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicRoute;
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullUnmarked;
+
+/** Routes, brokers and time under a test's control. Single-threaded. */
+@NullUnmarked
+public final class SimulatedCluster implements Routes, Rpc {
+    public final ManualClock clock = new ManualClock();
+    public final ManualScheduler scheduler = new ManualScheduler(clock);
+    public final List<Call> calls = new ArrayList<>();
+    /** Sees each request, and may respond. A request without a response times out. */
+    public Consumer<Call> brokers = call -> {};
+
+    private final Map<String, Consumer<Route>> watchers = new HashMap<>();
+    private Route route = Route.MISSING;
+
+    /** A request to a broker, whose address is its name. */
+    public record Call(String broker, Request request, CompletableFuture<Command> response) {
+        public void respond(Reply reply) {
+            response.complete(Command.response(0, reply));
+        }
+    }
+
+    public ClientContext context() {
+        return new ClientContext(
+                "test",
+                new Namespace(""),
+                Duration.ofSeconds(3),
+                this,
+                (name, handlers, lost) -> this,
+                clock,
+                scheduler,
+                ClientMetrics.NONE,
+                new Children());
+    }
+
+    /** Gives topic T one queue on each broker, with the broker's permission. */
+    public void route(Map<String, Integer> permissions) {
+        route = Route.of(
+                "T",
+                new TopicRoute(
+                        permissions.keySet().stream()
+                                .map(name -> new BrokerData("c", name, new TreeMap<>(Map.of(0L, name)), null, false))
+                                .toList(),
+                        permissions.entrySet().stream()
+                                .map(entry -> new QueueData(entry.getKey(), 1, 1, entry.getValue(), 0))
+                                .toList(),
+                        Map.of(),
+                        null,
+                        null));
+        watchers.getOrDefault("T", unused -> {}).accept(route);
+    }
+
+    public void advanceMillis(long millis) {
+        scheduler.advance(Duration.ofMillis(millis));
+    }
+
+    public List<Call> calls(Class<?> type) {
+        return calls.stream().filter(call -> type.isInstance(call.request())).toList();
+    }
+
+    @Override
+    public Scheduler.Cancellation watch(String topic, Consumer<Route> listener) {
+        watchers.put(topic, listener);
+        return scheduler.schedule(Duration.ZERO, () -> listener.accept(topic.equals("T") ? route : Route.MISSING));
+    }
+
+    @Override
+    public void refresh(String topic) {}
+
+    @Override
+    public UnavailableException unreachable() {
+        return new UnavailableException("no name server", null);
+    }
+
+    @Override
+    public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
+        Call call = new Call(address, request, new CompletableFuture<>());
+        calls.add(call);
+        scheduler.schedule(timeout, () -> call.response().completeExceptionally(new TimeoutException("no response")));
+        brokers.accept(call);
+        return call.response();
+    }
+
+    @Override
+    public void close() {}
+}

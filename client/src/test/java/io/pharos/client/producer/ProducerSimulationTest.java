@@ -1,0 +1,201 @@
+package io.pharos.client.producer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.client.SimulatedCluster;
+import io.pharos.client.SimulatedCluster.Call;
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.BufferFullException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.SendReceipt;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.BatchBody;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NullUnmarked
+class ProducerSimulationTest {
+    private static final Duration CALLBACK = Duration.ofMinutes(1);
+    private static final Reply STORED = Reply.ok(new SendMessage.Answer("id", 0, 0, null, null, false).toExt());
+    private static final Message PLAIN = Message.of("T", "x");
+
+    private final SimulatedCluster cluster = new SimulatedCluster();
+    private final Producer producer = new ProducerBuilder(cluster.context()).start();
+
+    private static List<String> bodies(Call call) {
+        SendMessage send = (SendMessage) call.request();
+        Stream<ByteBuffer> bodies = send.batch()
+                ? BatchBody.parts(send.body()).stream().map(BatchBody.Part::body)
+                : Stream.of(send.body().duplicate());
+        return bodies.map(body -> UTF_8.decode(body).toString()).toList();
+    }
+
+    private CompletableFuture<SendReceipt> send(Message message) {
+        CompletableFuture<SendReceipt> sent = producer.sendAsync(message);
+        cluster.advanceMillis(0);
+        return sent;
+    }
+
+    private String brokerOf(CompletableFuture<SendReceipt> sent) {
+        assertThat(sent).succeedsWithin(CALLBACK);
+        return sent.join().queue().brokerName();
+    }
+
+    @Test
+    void sendsAtOnceWhenIdleAndBatchesWhenBusy() {
+        cluster.route(Map.of("a", 6));
+        for (int i = 0; i < 100; i++) {
+            producer.sendOneWay(PLAIN);
+            cluster.advanceMillis(0);
+        }
+        cluster.calls.get(0).respond(STORED);
+
+        assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 98);
+    }
+
+    @Test
+    void rotatesOverWritableQueuesOnly() {
+        cluster.route(Map.of("a", 6, "b", 4, "c", 6));
+        cluster.brokers = call -> call.respond(STORED);
+        assertThat(IntStream.range(0, 4).mapToObj(i -> brokerOf(send(PLAIN))))
+                .containsExactlyInAnyOrder("a", "a", "c", "c");
+    }
+
+    @Test
+    void frozenBrokerCostsOneRequestTimeout() {
+        cluster.route(Map.of("a", 6, "b", 6));
+        cluster.brokers = call -> {
+            if (call.broker().equals("b")) {
+                call.respond(STORED);
+            }
+        };
+        List<CompletableFuture<SendReceipt>> sent =
+                IntStream.range(0, 20).mapToObj(i -> send(PLAIN)).toList();
+        cluster.advanceMillis(3000);
+
+        assertThat(sent).extracting(this::brokerOf).containsOnly("b");
+        assertThat(cluster.calls(SendMessage.class))
+                .filteredOn(call -> call.broker().equals("a"))
+                .hasSize(2);
+    }
+
+    @Test
+    void deadlineCoversAllAttemptsAndFreesTheBuffer() {
+        cluster.route(Map.of("a", 6, "b", 6));
+        CompletableFuture<SendReceipt> sent = send(PLAIN);
+        cluster.advanceMillis(9900);
+        assertThat(sent).isNotDone();
+        cluster.advanceMillis(100);
+
+        assertThat(sent).failsWithin(CALLBACK).withThrowableThat().withCauseInstanceOf(UnavailableException.class);
+        cluster.calls(SendMessage.class).forEach(call -> call.respond(STORED));
+        assertThat(producer.bufferedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 11, 12, 13, 16})
+    void rejectionsAndUnconfirmedStoresFailQuickly(int code) {
+        cluster.route(Map.of("a", 6));
+        cluster.brokers = call -> call.respond(Reply.failed(code, "no"));
+        CompletableFuture<SendReceipt> sent = send(PLAIN);
+        cluster.advanceMillis(500);
+
+        assertThat(sent).failsWithin(CALLBACK).withThrowableThat().withCauseInstanceOf(BrokerException.class);
+        assertThat(cluster.calls(SendMessage.class)).hasSize(code == 16 ? 3 : 1);
+    }
+
+    @Test
+    void fullBufferRejectsAtTheDeadline() {
+        Producer small = new ProducerBuilder(cluster.context())
+                .bufferBytes(2000)
+                .sendTimeout(Duration.ofMillis(1))
+                .start();
+        Message message = Message.of("T", new byte[1000]);
+        small.sendOneWay(message);
+        assertThatThrownBy(() -> small.sendOneWay(message)).isInstanceOf(BufferFullException.class);
+    }
+
+    @Test
+    void keyStaysOnARestartingBrokerButLeavesAReadOnlyOrRetiredOne() {
+        Message keyed = PLAIN.withOrderingKey("0");
+        cluster.brokers = call -> call.respond(STORED);
+        cluster.route(Map.of("a", 6, "b", 6, "c", 6));
+        assertThat(brokerOf(send(keyed))).isEqualTo("a");
+
+        cluster.route(Map.of("b", 6, "c", 6));
+        CompletableFuture<SendReceipt> waiting = send(keyed);
+        cluster.advanceMillis(5000);
+        cluster.route(Map.of("a", 6, "b", 6, "c", 6));
+        cluster.advanceMillis(0);
+        assertThat(brokerOf(waiting)).isEqualTo("a");
+
+        cluster.route(Map.of("a", 4, "b", 6, "c", 6));
+        assertThat(brokerOf(send(keyed))).isEqualTo("b");
+
+        cluster.route(Map.of("c", 6));
+        cluster.advanceMillis(120_000);
+        waiting = send(keyed);
+        cluster.advanceMillis(100);
+        assertThat(brokerOf(waiting)).isEqualTo("c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void orderSurvivesRandomFailuresAndRouteChanges(long seed) {
+        Random random = new Random(seed);
+        List<Integer> stored = new ArrayList<>();
+        cluster.brokers = call -> cluster.scheduler.schedule(Duration.ofMillis(random.nextInt(30)), () -> {
+            if (call.request() instanceof SendMessage && random.nextInt(4) > 0) {
+                bodies(call).forEach(body -> stored.add(Integer.valueOf(body)));
+                call.respond(STORED);
+            } else {
+                call.respond(Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, "busy"));
+            }
+        });
+        for (int i = 0; i < 1000; i++) {
+            if (i % 50 == 0) {
+                cluster.route(Map.of("a", 6, "b", random.nextBoolean() ? 6 : 4, "c", random.nextBoolean() ? 6 : 4));
+            }
+            producer.sendOneWay(Message.of("T", Integer.toString(i)).withOrderingKey("k" + i % 7));
+            cluster.advanceMillis(random.nextInt(5));
+        }
+        cluster.advanceMillis(9000);
+
+        assertThat(stored).hasSize(1000).doesNotHaveDuplicates();
+        stored.stream()
+                .collect(Collectors.groupingBy(number -> number % 7))
+                .values()
+                .forEach(ofKey -> assertThat(ofKey).isSorted());
+    }
+
+    @Test
+    void idsStayUniqueWhenTheClockStandsOrStepsBack() {
+        MessageIds ids = new MessageIds(ZoneId.of("UTC"));
+        long now = Instant.parse("2026-03-01T00:00:01Z").toEpochMilli();
+        assertThat(ids.next(now)).hasSize(32).endsWith("000003E80000");
+        assertThat(IntStream.range(0, 140_000)
+                        .mapToObj(i -> ids.next(now - i % 2))
+                        .distinct()
+                        .count())
+                .isEqualTo(140_000);
+    }
+}
