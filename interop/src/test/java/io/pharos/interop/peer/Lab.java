@@ -97,6 +97,24 @@ public final class Lab implements AutoCloseable {
         return keep(standalone, standalone::close);
     }
 
+    /** Starts the {@code pharos} command. Its output goes to {@code output.log}. */
+    public ChildJvm pharos(String... arguments) {
+        ChildJvm child = ChildJvm.start(
+                new ChildJvm.Launch(home("pharos"), ownClasspath(), OUR_OPTIONS, MAIN, List.of(arguments)), true);
+        return keep(child, child::close);
+    }
+
+    /** Starts a steady load on a topic. */
+    public Workload workload(Release release, String nameServers, String topic, int routeRefreshMillis) {
+        ChildJvm child = agent(
+                release,
+                List.of(),
+                home("workload"),
+                "io.pharos.interop.agent.WorkloadAgent",
+                List.of(nameServers, topic, Integer.toString(routeRefreshMillis)));
+        return new Workload(keep(child, child::close));
+    }
+
     /** The command line tools. */
     public MqAdmin mqAdmin() {
         return mqAdmin(Release.V5_5_0);
