@@ -9,6 +9,7 @@ import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.message.DelayLevels;
@@ -50,6 +51,10 @@ record BrokerFiles(
     static BrokerFiles open(
             BrokerConfig config, LiveSettings live, ArrivalListener arrivals, Scheduler delaying, Clock clock)
             throws IOException {
+        TakeoverCheck.run(
+                config.place(BrokerKeys.STORE_PATH_ROOT_DIR),
+                config.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
+                config.get(BrokerKeys.FORCE_STORE_TAKEOVER));
         MessageStore store = MessageStore.open(
                 StoreSetup.of(config),
                 live.retention(),

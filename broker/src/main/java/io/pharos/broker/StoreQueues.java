@@ -1,6 +1,7 @@
 package io.pharos.broker;
 
 import io.pharos.broker.offset.Queues;
+import io.pharos.broker.takeover.internal.BatchTopics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.MessageStore;
@@ -45,8 +46,10 @@ final class StoreQueues implements Queues {
     @Override
     public boolean exists(String topic, int queueId) {
         TopicConfig config = topics.find(topic);
-        boolean configured =
-                config != null && queueId >= 0 && queueId < Math.max(config.readQueues(), config.writeQueues());
+        boolean configured = config != null
+                && queueId >= 0
+                && queueId < Math.max(config.readQueues(), config.writeQueues())
+                && !BatchTopics.isProtected(config, store);
         return configured || store.hasQueue(topic, queueId);
     }
 

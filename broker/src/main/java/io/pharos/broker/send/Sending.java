@@ -1,6 +1,7 @@
 package io.pharos.broker.send;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.takeover.internal.BatchTopics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -109,6 +110,12 @@ public final class Sending {
     public CompletionStage<Reply> send(SendMessage request, Exchange exchange) {
         TopicConfig topic = topicOf(request, exchange.connection().host());
         writability.check(topic);
+        if (BatchTopics.isProtected(topic, store)) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "topic[" + topic.name() + "] has queue.type=BatchCQ, which this broker does not support; send to"
+                            + " an Apache RocketMQ broker, or to another topic");
+        }
         int queue = queueOf(request, topic, exchange);
         int length = request.body().remaining();
         int limit = maxMessageBytes.getAsInt();

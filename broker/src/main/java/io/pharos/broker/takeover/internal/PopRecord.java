@@ -1,0 +1,75 @@
+package io.pharos.broker.takeover.internal;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.pharos.protocol.json.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A pop checkpoint or acknowledgement of the revive topic. Both give the same key for one delivery of a message. Source:
+ * Apache RocketMQ's {@code PopCheckPoint}, {@code AckMsg} and {@code BatchAckMsg}.
+ */
+final class PopRecord {
+    private static final String WHAT = "pop record";
+
+    private String topic = "";
+    private String group = "";
+    private long queueId;
+    private long popMillis;
+    private long startOffset;
+    private long ackOffset;
+    private int count;
+    private int ackedBits;
+    private final List<Long> offsetDeltas = new ArrayList<>();
+    private final List<Long> ackOffsets = new ArrayList<>();
+
+    private PopRecord() {}
+
+    static PopRecord decode(ByteBuffer body) {
+        return Json.read(WHAT, body, json -> {
+            PopRecord record = new PopRecord();
+            Json.object(WHAT, json, record::read);
+            return record;
+        });
+    }
+
+    private void read(String name, JsonParser value) throws IOException {
+        switch (name) {
+            case "t" -> topic = String.valueOf(Json.text(value));
+            case "c" -> group = String.valueOf(Json.text(value));
+            case "q" -> queueId = Json.number(WHAT, value);
+            case "pt" -> popMillis = Json.number(WHAT, value);
+            case "so" -> startOffset = Json.number(WHAT, value);
+            case "ao" -> ackOffset = Json.number(WHAT, value);
+            case "n" -> count = Json.integer(WHAT, value);
+            case "bm" -> ackedBits = Json.integer(WHAT, value);
+            case "d" -> Json.list(WHAT, value, element -> offsetDeltas.add(Json.number(WHAT, element)));
+            case "aol" -> Json.list(WHAT, value, element -> ackOffsets.add(Json.number(WHAT, element)));
+            default -> value.skipChildren();
+        }
+    }
+
+    String topicAndGroup() {
+        return topic + "@" + group;
+    }
+
+    /** Keys of a checkpoint's messages that were unacknowledged when it was written. */
+    Stream<String> delivered() {
+        return IntStream.range(0, Math.min(count, Integer.SIZE))
+                .filter(i -> (ackedBits & (1 << i)) == 0)
+                .mapToObj(i -> key(startOffset + (i < offsetDeltas.size() ? offsetDeltas.get(i) : i)));
+    }
+
+    /** Keys of an acknowledgement's messages. */
+    Stream<String> acknowledged() {
+        return (ackOffsets.isEmpty() ? Stream.of(ackOffset) : ackOffsets.stream()).map(this::key);
+    }
+
+    private String key(long offset) {
+        return topicAndGroup() + "@" + queueId + "@" + popMillis + "@" + offset;
+    }
+}

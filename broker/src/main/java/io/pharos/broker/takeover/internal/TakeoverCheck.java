@@ -1,0 +1,49 @@
+package io.pharos.broker.takeover.internal;
+
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.store.internal.OfflineStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds, before anything is written, what an Apache RocketMQ store holds that Pharos would leave undelivered. */
+public final class TakeoverCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeoverCheck.class);
+
+    private TakeoverCheck() {}
+
+    /**
+     * Checks a store. Findings are only logged when the takeover is forced, or Pharos has run on the store before.
+     *
+     * @throws IOException with the findings and their remedies; the store is unchanged
+     */
+    public static void run(Path root, Path commitLog, boolean forced) throws IOException {
+        Findings findings = new Findings();
+        try {
+            ApacheTables tables = new ApacheTables(root.resolve("config"));
+            tables.findUnsupportedTopics(findings);
+            new PendingMessages(new OfflineStore(root, commitLog), tables, findings).count();
+        } catch (IOException | RequestFailed unreadable) {
+            findings.add(Findings.Kind.UNCHECKED, String.valueOf(unreadable.getMessage()));
+        }
+        List<String> found = findings.describe();
+        if (!found.isEmpty() && !forced && !hasPharosFiles(root)) {
+            throw new IOException("store " + root + " holds data of Apache RocketMQ that Pharos cannot deliver: "
+                    + String.join("; ", found)
+                    + ". Nothing was changed. Resolve this with Apache RocketMQ running, or set forceStoreTakeover=true:"
+                    + " these messages then stay undelivered and are deleted after fileReservedTime");
+        }
+        found.forEach(finding -> LOG.warn(
+                "store holds data that only Apache RocketMQ delivers, until fileReservedTime deletes it: {}", finding));
+    }
+
+    /** Only Pharos writes generations of files. */
+    private static boolean hasPharosFiles(Path root) throws IOException {
+        return Stream.concat(
+                        OfflineStore.children(root).stream(), OfflineStore.children(root.resolve("config")).stream())
+                .anyMatch(name -> name.contains(".gen-"));
+    }
+}
