@@ -109,8 +109,7 @@ public final class Broker implements AutoCloseable {
                 threads.timer(),
                 clock);
         nameServers.configure(config);
-        RequestTable.Builder table = requestTable(settings, statistics, noise);
-        table.behind(access.rules()::gate);
+        RequestTable.Builder table = requestTable(settings, statistics, access, noise);
         arrivals.deliverTo(messaging.pulling(), files.delayed());
         // Before the first request: an update that is answered has its effect.
         settings.onChange(live -> reconfigure(this.config.updated(settings.current())));
@@ -141,17 +140,19 @@ public final class Broker implements AutoCloseable {
     }
 
     private RequestTable.Builder requestTable(
-            ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise) {
+            ConfigStore<LiveSettings> settings, Statistics statistics, AccessSetup access, LogLimiter noise) {
+        ClientCreation creation = new ClientCreation(access.rules(), settings::live);
         RequestTable.Builder table = BrokerRequestTable.of(
                 new BrokerRequestTable.Subjects(
                         permission, files, messaging, clients, statistics, config.identity(), nameServers::announced),
+                creation,
                 threads,
                 noise);
         new ConfigHandlers(settings, nameServers::announced).enter(table, threads.admin());
         new MessageHandlers(files.store(), () -> config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
                 .enter(table, threads.admin());
         nameServers.enter(table);
-        return table;
+        return table.behind(creation::gate);
     }
 
     /** Applies the run-time keys that are not part of {@link LiveSettings}. */

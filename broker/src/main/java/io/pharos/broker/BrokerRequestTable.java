@@ -22,6 +22,8 @@ import io.pharos.broker.pull.PullHandlers;
 import io.pharos.broker.send.ReplyHandlers;
 import io.pharos.broker.send.SendHandlers;
 import io.pharos.broker.stats.Statistics;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
@@ -59,7 +61,8 @@ final class BrokerRequestTable {
      *
      * @param noise bounds log lines that clients cause
      */
-    static RequestTable.Builder of(Subjects subjects, BrokerThreads threads, LogLimiter noise) {
+    static RequestTable.Builder of(
+            Subjects subjects, ClientCreation creation, BrokerThreads threads, LogLimiter noise) {
         BrokerFiles files = subjects.files();
         KnownNames names = new KnownNames(
                 files.topics(),
@@ -75,7 +78,7 @@ final class BrokerRequestTable {
         });
         RequestTable.Builder table = RequestTable.builder();
         new SendHandlers(subjects.messaging().sending(), subjects.messaging().retrying())
-                .enter(table, threads.creating(), threads.lookups());
+                .enter(table, threads.creating(), threads.lookups(), noise);
         new PullHandlers(subjects.messaging().pulling()).enter(table);
         ClientSetup clients = subjects.clients();
         new ReplyHandlers(subjects.messaging().sending(), clients.clients()::connectionOf, threads.clock())
@@ -93,11 +96,12 @@ final class BrokerRequestTable {
         new GroupProgressHandlers(files.offsets(), resetter, reports, names, subjects.identity())
                 .enter(table, threads.admin());
         new StatsHandlers(subjects.statistics()).enter(table, threads.admin());
-        enterAdministration(subjects, threads, table);
+        enterAdministration(subjects, creation, threads, table);
         return table.otherwise(Unsupported::reason);
     }
 
-    private static void enterAdministration(Subjects subjects, BrokerThreads threads, RequestTable.Builder table) {
+    private static void enterAdministration(
+            Subjects subjects, ClientCreation creation, BrokerThreads threads, RequestTable.Builder table) {
         BrokerFiles files = subjects.files();
         Clients clients = subjects.clients().clients();
         Deletions deletions = new Deletions(
@@ -107,8 +111,15 @@ final class BrokerRequestTable {
                 subjects.statistics(),
                 files.store(),
                 subjects.messaging().pulling()::deleted);
-        new TopicHandlers(files.topics(), deletions, subjects.announced()).enter(table, threads.admin());
-        new GroupHandlers(files.groups(), files.topics(), deletions, files.offsets(), clients)
+        new TopicHandlers(files.topics(), deletions, subjects.announced(), creation.policy(CreateTopic.SPEC, "topics"))
+                .enter(table, threads.admin());
+        new GroupHandlers(
+                        files.groups(),
+                        files.topics(),
+                        deletions,
+                        files.offsets(),
+                        clients,
+                        creation.policy(CreateGroup.SPEC, "groups"))
                 .enter(table, threads.admin());
         new StoreHandlers(files.store(), files.topics(), clients, deletions, files.store()::deleteExpired)
                 .enter(table, threads.admin());

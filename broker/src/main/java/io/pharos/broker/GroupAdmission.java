@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets consumers into groups, and creates those that are new, each with the topic of its retries. What many consumers want
- * while the disk is busy is created together. Thread-safe. Source: the original's {@code ClientManageProcessor}; but a group
- * whose name is none is refused, not passed over.
+ * while the disk is busy is created together. Thread-safe. Source: the original's {@code ClientManageProcessor}.
  */
 final class GroupAdmission implements HeartbeatGroups {
 

@@ -1,7 +1,9 @@
 package io.pharos.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
@@ -17,12 +19,16 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rewinds, stale requests and new groups, over real connections to one shared broker. */
 class ConsumingTest {
@@ -159,5 +165,57 @@ class ConsumingTest {
         join(first, "a");
 
         assertThat(BrokerRig.bodies(pull(second, 0, 0))).containsExactly("m0", "m1");
+    }
+
+    @Test
+    void aPullCarriesThousandsOfTags() throws Exception {
+        first.send(broker, name, "tagged", "TAGS\u0001order-type-4999\u0002");
+        String tags = IntStream.range(0, 5_000).mapToObj(i -> "order-type-" + i).collect(Collectors.joining(" || "));
+
+        assertThat(BrokerRig.bodies(pullWith(tags))).containsExactly("tagged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0", "\"consume_passively\", \"BroadCasting\", \"0\""})
+    void heartbeatEnumsAreReadByOrdinalOrInAnyCase(String type, String model, String from) throws Exception {
+        heartbeat(
+                first,
+                "{'clientID':'a','consumerDataSet':[{'groupName':'NAME','consumeType':" + type + ",'messageModel':"
+                        + model + ",'consumeFromWhere':" + from + "}]}");
+
+        assertThat(connections()).contains("CONSUME_PASSIVELY", "BROADCASTING", "\"CONSUME_FROM_LAST_OFFSET\"");
+    }
+
+    @Test
+    void aFaultyHeartbeatEntryCostsOnlyItself() throws Exception {
+        Command response = heartbeat(first, """
+    {'clientID':'a','producerDataSet':[{'groupName':''},7],'consumerDataSet':[[{}],{'groupName':'a b'},
+     {'groupName':'NAME','subscriptionDataSet':[{'codeSet':[{}],'topic':'x'},{'topic':'NAME','subVersion':1}]}]}
+    """);
+
+        assertThat(response.code()).isZero();
+        assertThat(response.remark()).startsWith("faulty entries skipped: 5").endsWith("must have a groupName");
+        assertThat(BrokerRig.bodies(pull(first, 0, 0))).containsExactly("m0", "m1");
+    }
+
+    @Test
+    void membersThatDifferInRetryTopicsSubscribeAlike() throws Exception {
+        join(first, "a");
+        heartbeat(second, """
+    {'clientID':'b','consumerDataSet':[
+     {'groupName':'NAME','subscriptionDataSet':[{'topic':'NAME'},{'topic':'%RETRY%NAME'}]}]}
+    """);
+
+        assertThat(connections()).contains("%RETRY%").doesNotContain("subscribes otherwise");
+    }
+
+    private Command heartbeat(BrokerRig client, String json) throws Exception {
+        return client.ask(broker, new HeartBeat(UTF_8.encode(json.replace("NAME", name))));
+    }
+
+    private String connections() throws Exception {
+        return UTF_8.decode(
+                        first.ask(broker, new GetConsumerConnectionList(name)).body())
+                .toString();
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -180,5 +181,18 @@ class GroupAdmissionTest {
         assertThat(names.groups()).contains("g", "TOOLS_CONSUMER");
         assertThat(names.subscribed("g")).containsExactly("t1", "t2");
         assertThat(names.subscribed("h")).isEmpty();
+    }
+
+    @Test
+    void theFirstHeartbeatWaitsUntilTheRetryTopicIsRegistered() throws Exception {
+        GroupFixture broker = new GroupFixture(folder, true);
+        CompletableFuture<@Nullable Void> registered = new CompletableFuture<>();
+        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, Runnable::run, () -> registered);
+
+        CompletableFuture<?> created = admission.create(members("g"), HOST).toCompletableFuture();
+
+        assertThat(created).isNotDone();
+        registered.complete(null);
+        assertThat(created).isCompleted();
     }
 }

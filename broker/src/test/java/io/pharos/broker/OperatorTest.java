@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.handler.TopicHandlers;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CleanUp;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateGroups;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.FrameCodec;
@@ -16,6 +23,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.frame.SerializeType;
 import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.ManualClock;
 import java.io.DataInputStream;
@@ -225,6 +233,70 @@ class OperatorTest {
                                     .code()
                             == ResponseCode.SUCCESS);
         }
+    }
+
+    @Test
+    void clientsCreateButDoNotChangeTopicsAndGroupsWhileAutomaticCreationIsOn() throws Exception {
+        Broker broker = rig.broker(folder);
+        GroupConfig disabled = GroupConfig.decode(US_ASCII.encode("{'groupName':'g','consumeEnable':false}"));
+
+        assertThat(fromAfar(broker, topic("T", 4, 4, 6)).code()).isZero();
+        assertThat(fromAfar(broker, topic("T", 4, 4, 6)).code()).as("repeated").isZero();
+        assertThat(fromAfar(broker, topic("T", 1, 1, 6)).remark()).contains("operatorAllow");
+        assertThat(US_ASCII.decode(rig.ask(broker, new GetAllTopicConfig(TablePage.WHOLE))
+                                .body())
+                        .toString())
+                .containsPattern("\"T\":.{1,60}\"readQueueNums\":4");
+        assertThat(fromAfar(broker, new CreateGroup(GroupConfig.of("g"))).code())
+                .isZero();
+        assertThat(fromAfar(broker, new CreateGroups(List.of(GroupConfig.of("h"), disabled)))
+                        .code())
+                .isEqualTo(16);
+        assertThat(rig.ask(broker, new CreateGroup(disabled)).code()).isZero();
+
+        rig.ask(broker, update("autoCreateTopicEnable=false\nautoCreateSubscriptionGroup=false"));
+        assertThat(fromAfar(broker, topic("U", 4, 4, 6)).code()).isEqualTo(16);
+        assertThat(fromAfar(broker, new CreateGroup(GroupConfig.of("h"))).code())
+                .isEqualTo(16);
+    }
+
+    @Test
+    void aHostThatIsNoClientCreatesNothing() throws Exception {
+        Broker broker = rig.broker(folder, "clientAllow", "127.0.0.1");
+
+        assertThat(fromAfar(broker, topic("T", 4, 4, 6)).code()).isEqualTo(16);
+    }
+
+    @Test
+    void aReadOnlyTopicAcceptsMessagesDuringTheGracePeriod() throws Exception {
+        ManualClock clock = new ManualClock();
+        BrokerConfig config = BrokerRig.config(folder);
+        Broker broker = rig.broker(config, BrokerThreads.start(config, clock));
+        rig.ask(broker, topic("T", 4, 4, 6));
+        rig.ask(broker, topic("T", 4, 4, 4));
+
+        clock.advance(Duration.ofSeconds(34));
+        assertThat(rig.send(broker, "T", "one", "").code()).isZero();
+        clock.advance(Duration.ofSeconds(1));
+        assertThat(rig.send(broker, "T", "two", "").code()).isEqualTo(16);
+    }
+
+    @Test
+    void aTopicShrinksWithAWarningAndItsMessagesStayReadable() throws Exception {
+        Broker broker = rig.broker(folder);
+        rig.send(broker, "T", "one", "");
+
+        try (LogLines log = new LogLines(TopicHandlers.class.getName())) {
+            assertThat(rig.ask(broker, topic("T", 4, 0, 6)).code()).isZero();
+            assertThat(rig.ask(broker, topic("T", 0, 0, 6)).code()).isZero();
+            assertThat(log.of("topic shrunk topic=[T]")).hasSize(1);
+        }
+        assertThat(BrokerRig.bodies(rig.ask(broker, BrokerRig.pull("T", 0, 0)))).containsExactly("one");
+    }
+
+    private static CreateTopic topic(String name, int readQueues, int writeQueues, int permission) {
+        return new CreateTopic(
+                new TopicConfig(name, readQueues, writeQueues, permission, 0, false, "SINGLE_TAG", Map.of()), "", null);
     }
 
     private static UpdateBrokerConfig update(String text) {

@@ -9,12 +9,18 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
+import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides on heartbeats: who comes in, and into which groups. One that may not be created is left out, and one whose members
@@ -25,6 +31,14 @@ final class Admission {
     /** A client waits three seconds for the answer to its heartbeat. */
     private static final Duration PROOF_OF_LIFE = Duration.ofSeconds(1);
 
+    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+    private static final Duration LOG_PERIOD = Duration.ofMinutes(1);
+    private static final int LOG_LINES = 10;
+
+    /** A heartbeat with more faulty entries is refused as a whole. */
+    private static final int MAX_FAULTS = 100;
+
+    private final LogLimiter noise;
     private final Clients clients;
     private final HeartbeatGroups groups;
     private final Predicate<Connection> subscribed;
@@ -37,14 +51,41 @@ final class Admission {
      */
     Admission(Clients clients, HeartbeatGroups groups, Predicate<Connection> subscribed) {
         this.clients = clients;
+        noise = new LogLimiter(clients.clock(), "faulty heartbeat entries", LOG_PERIOD, LOG_LINES);
         this.groups = groups;
         this.subscribed = subscribed;
     }
 
     /** Answers HEART_BEAT. A refusal is thrown, or comes as the answer. */
     CompletionStage<Reply> heartbeat(HeartBeat request, Exchange exchange) {
-        // Groups that are not there and may not be created are left out, as the original leaves them out.
-        HeartBeatBody said = only(HeartBeatBody.decode(request.body()), groups::isAllowed);
+        List<RequestFailed> faults = new ArrayList<>();
+        Consumer<RequestFailed> skipped = fault -> {
+            if (faults.size() == MAX_FAULTS) {
+                throw fault;
+            }
+            faults.add(fault);
+        };
+        HeartBeatBody valid = only(HeartBeatBody.decode(request.body(), skipped), group -> isAllowed(group, skipped));
+        if (faults.isEmpty()) {
+            return heartbeat(valid, exchange);
+        }
+        if (valid.consumerGroups().isEmpty() && valid.producerGroups().isEmpty()) {
+            throw faults.get(0);
+        }
+        String remark = "faulty entries skipped: " + faults.size() + "; the first: "
+                + faults.get(0).remark();
+        if (noise.allows()) {
+            LOG.warn(
+                    "heartbeat accepted in part client=[{}] peer=[{}]: {}",
+                    Quoted.bounded(valid.clientId()),
+                    exchange.connection().peer(),
+                    remark);
+        }
+        return heartbeat(valid, exchange)
+                .thenApply(reply -> new Reply(reply.code(), remark, reply.ext(), reply.body()));
+    }
+
+    private CompletionStage<Reply> heartbeat(HeartBeatBody said, Exchange exchange) {
         boolean isKnown = clients.session(exchange.connection().id(), said.clientId()) != null;
         HeartBeatBody body = isKnown ? said : full.complete(said);
         SortedMap<String, String> differences = differencesOf(body, exchange.connection());
@@ -60,6 +101,16 @@ final class Admission {
                             "group[" + Quoted.bounded(group) + "] " + differences.get(group)
                                     + "; all members of a group must subscribe alike");
                 });
+    }
+
+    /** A group that does not exist and may not be created is skipped, as by Apache RocketMQ. */
+    private boolean isAllowed(String group, Consumer<RequestFailed> skipped) {
+        try {
+            return groups.isAllowed(group);
+        } catch (RequestFailed illegalName) {
+            skipped.accept(illegalName);
+            return false;
+        }
     }
 
     /** How a client subscribes otherwise than the members of a group, by group, where all must subscribe alike. */

@@ -24,8 +24,8 @@ public final class ClientCalls implements ClientEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCalls.class);
 
     /**
-     * How a consumer fares in a group that nobody can be in. Of all that the original's clients 4.9.7 and 5.5.0 answer, and
-     * those in other languages too, they write nothing into their logs for this one, and compute nothing.
+     * How a consumer fares in a group that nobody can be in. The Java clients 4.9.7 and 5.5.0 respond without a log line and
+     * without computing anything. The C++ and Go clients log every request that they respond to.
      */
     static final GetConsumerRunningInfo QUESTION = new GetConsumerRunningInfo("?", "?", false);
 

@@ -511,6 +511,10 @@ public final class Clients {
         return producers.all();
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     Producers producers() {
         return producers;
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,6 +192,15 @@ public final class Groups {
      * @throws RequestFailed 29 naming what is wrong with one, 1 when it could not be stored; nothing has changed then
      */
     public List<Change> putAll(List<GroupConfig> wanted) {
+        return putAll(wanted, changes -> {});
+    }
+
+    /**
+     * As {@link #putAll(List)}, with a check of the changes before they are stored.
+     *
+     * @param approval throws to refuse them all
+     */
+    public List<Change> putAll(List<GroupConfig> wanted, Consumer<List<Change>> approval) {
         wanted.forEach(Groups::check);
         List<Change> changes = new ArrayList<>();
         synchronized (writing) {
@@ -204,6 +214,7 @@ public final class Groups {
                 }
             }
             if (!changes.isEmpty()) {
+                approval.accept(changes);
                 store(
                         wanted.size() == 1 ? "group [" + wanted.get(0).name() + "]" : wanted.size() + " groups",
                         changed,

@@ -5,6 +5,7 @@ import static io.pharos.remoting.Handler.answering;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.handler.internal.ChangePolicy;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.CreateGroup;
@@ -41,9 +42,17 @@ public final class GroupHandlers {
     private final Deletions deletions;
     private final Offsets offsets;
     private final Clients clients;
+    private final ChangePolicy policy;
 
     /** Creates the handlers. */
     public GroupHandlers(Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients) {
+        this(groups, topics, deletions, offsets, clients, ChangePolicy.UNRESTRICTED);
+    }
+
+    /** The same with a policy for who creates and changes groups. */
+    public GroupHandlers(
+            Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients, ChangePolicy policy) {
+        this.policy = policy;
         this.groups = groups;
         this.topics = topics;
         this.deletions = deletions;
@@ -61,13 +70,17 @@ public final class GroupHandlers {
                 .on(admin, CreateGroups.SPEC, answering((request, exchange) -> put(request.groups(), exchange)))
                 .on(admin, DeleteGroup.SPEC, answering(this::delete))
                 .on(admin, GetAllGroupConfig.SPEC, answering((request, on) -> all(request)))
-                .on(admin, GetGroupConfig.SPEC, answering((request, on) -> one(request)))
+                .on(admin, GetGroupConfig.SPEC, answering(this::one))
                 .on(admin, GroupForbidden.SPEC, answering(this::forbidden))
                 .on(admin, QueryTopicConsumeByWho.SPEC, answering((request, on) -> consumers(request)));
     }
 
     private Reply put(List<GroupConfig> wanted, Exchange exchange) {
-        for (Groups.Change change : groups.putAll(wanted)) {
+        List<Groups.Change> stored = groups.putAll(
+                wanted,
+                changes ->
+                        policy.check(exchange, changes.size(), changes.stream().anyMatch(one -> one.before() != null)));
+        for (Groups.Change change : stored) {
             Audit.changed(
                     change.before() == null ? "group created" : "group changed",
                     change.after().name(),
@@ -78,10 +91,7 @@ public final class GroupHandlers {
         return Reply.OK;
     }
 
-    /**
-     * Its offsets always go along: tools keep them unless they are told otherwise, and a new group of the name would begin
-     * where the old one was without anybody having said so.
-     */
+    /** Offsets and pending retries stay unless {@code cleanOffset} is set, as in Apache RocketMQ. */
     private Reply delete(DeleteGroup request, Exchange exchange) {
         String group = request.groupName();
         if (groups.isSystem(group)) {
@@ -89,7 +99,7 @@ public final class GroupHandlers {
                     ResponseCode.INVALID_PARAMETER,
                     "group [" + Quoted.bounded(group) + "] is one of the broker's own, which stay");
         }
-        GroupConfig before = deletions.group(group);
+        GroupConfig before = request.cleanOffset() ? deletions.group(group) : groups.delete(group);
         if (before != null) {
             Audit.changed("group deleted", group, Who.of(exchange), Differences.of(before, null), "nothing");
         }
@@ -115,11 +125,16 @@ public final class GroupHandlers {
                 new GroupTable(table.dataVersion(), page, forbidden).encode());
     }
 
-    private Reply one(GetGroupConfig request) {
+    /** Creates an unknown group where automatic creation is on: the Proxy queries a group before its first use. */
+    private Reply one(GetGroupConfig request, Exchange exchange) {
+        if (!groups.contains(request.group()) && groups.mayCreate(request.group())) {
+            groups.checkCreatable(request.group());
+            policy.check(exchange, 1, false);
+            groups.createAll(List.of(request.group()));
+        }
         return Reply.ok(existing(request.group()).encode());
     }
 
-    /** The group, or the original's refusal; but unlike there, a question creates none. */
     private GroupConfig existing(String group) {
         GroupConfig config = groups.find(group);
         if (config == null) {

@@ -2,6 +2,7 @@ package io.pharos.broker.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.broker.handler.internal.ChangePolicy;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.CreateTopics;
@@ -29,9 +30,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What administrators ask about topics, and how they change them. */
 public final class TopicHandlers {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicHandlers.class);
+
+    private final ChangePolicy policy;
     private final Topics topics;
     private final Deletions deletions;
     private final Supplier<CompletionStage<@Nullable Void>> announced;
@@ -42,6 +48,16 @@ public final class TopicHandlers {
      * @param announced completes when the name servers know of the changes so far; changes are answered then
      */
     public TopicHandlers(Topics topics, Deletions deletions, Supplier<CompletionStage<@Nullable Void>> announced) {
+        this(topics, deletions, announced, ChangePolicy.UNRESTRICTED);
+    }
+
+    /** The same with a policy for who creates and changes topics. */
+    public TopicHandlers(
+            Topics topics,
+            Deletions deletions,
+            Supplier<CompletionStage<@Nullable Void>> announced,
+            ChangePolicy policy) {
+        this.policy = policy;
         this.topics = topics;
         this.deletions = deletions;
         this.announced = announced;
@@ -62,7 +78,12 @@ public final class TopicHandlers {
     }
 
     private CompletionStage<Reply> put(List<TopicConfig> wanted, Exchange exchange) {
-        for (Topics.Change change : topics.putAll(wanted)) {
+        List<Topics.Change> stored = topics.putAll(
+                wanted,
+                changes ->
+                        policy.check(exchange, changes.size(), changes.stream().anyMatch(one -> one.before() != null)));
+        for (Topics.Change change : stored) {
+            warnIfShrunk(change.before(), change.after());
             TopicConfig after = change.after();
             Audit.changed(
                     change.before() == null ? "topic created" : "topic changed",
@@ -72,6 +93,18 @@ public final class TopicHandlers {
                     Differences.of(after, change.before()));
         }
         return announced.get().thenApply(told -> Reply.OK);
+    }
+
+    private static void warnIfShrunk(@Nullable TopicConfig before, @Nullable TopicConfig after) {
+        if (before != null && after != null && after.readQueues() < before.readQueues()) {
+            LOG.warn(
+                    "topic shrunk topic=[{}] readQueueNums=[{}] before=[{}]: messages in the removed queues can be pulled"
+                            + " by queue id, but consumers are no longer assigned to them; raise readQueueNums until they"
+                            + " are consumed",
+                    after.name(),
+                    after.readQueues(),
+                    before.readQueues());
+        }
     }
 
     private CompletionStage<Reply> delete(DeleteTopicInBroker request, Exchange exchange) {

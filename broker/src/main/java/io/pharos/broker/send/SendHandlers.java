@@ -2,12 +2,23 @@ package io.pharos.broker.send;
 
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
+import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The handlers of what comes in. */
 public final class SendHandlers {
+    private static final Logger LOG = LoggerFactory.getLogger(SendHandlers.class);
+
     private final Sending sending;
     private final Retrying retrying;
 
@@ -24,7 +35,40 @@ public final class SendHandlers {
      * @param lookups reads messages from the disk
      */
     public void enter(RequestTable.Builder table, Executor creating, Executor lookups) {
-        Handler<SendMessage> send = new FirstMessages(creating, sending::mustWaitFor, sending::send);
+        register(table, creating, lookups, sending::send);
+    }
+
+    /** The same, with a rate-limited warning for refused one-way sends, whose producers get no response. */
+    public void enter(RequestTable.Builder table, Executor creating, Executor lookups, LogLimiter noise) {
+        register(
+                table,
+                creating,
+                lookups,
+                (request, exchange) -> exchange.command().isOneWay()
+                        ? sendOneWay(request, exchange, noise)
+                        : sending.send(request, exchange));
+    }
+
+    private CompletionStage<Reply> sendOneWay(SendMessage request, Exchange exchange, LogLimiter noise) {
+        CompletionStage<Reply> result;
+        try {
+            result = sending.send(request, exchange);
+        } catch (RequestFailed refusal) {
+            result = CompletableFuture.failedFuture(refusal);
+        }
+        return result.whenComplete((reply, failure) -> {
+            if (failure != null && noise.allows()) {
+                LOG.warn(
+                        "one-way message refused and lost topic=[{}] peer=[{}] reason=[{}]",
+                        Quoted.bounded(request.topic()),
+                        exchange.connection().peer(),
+                        failure.getMessage());
+            }
+        });
+    }
+
+    private void register(RequestTable.Builder table, Executor creating, Executor lookups, Handler<SendMessage> store) {
+        Handler<SendMessage> send = new FirstMessages(creating, sending::mustWaitFor, store);
         table.onEventLoop(SendMessage.LONG, send)
                 .onEventLoop(SendMessage.SHORT, send)
                 .onEventLoop(SendMessage.BATCH, send)

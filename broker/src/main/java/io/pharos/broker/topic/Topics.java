@@ -314,6 +314,15 @@ public final class Topics {
      * @throws RequestFailed 29 naming what is wrong with one, 1 when it could not be stored; nothing has changed then
      */
     public List<Change> putAll(List<TopicConfig> wanted) {
+        return putAll(wanted, changes -> {});
+    }
+
+    /**
+     * As {@link #putAll(List)}, with a check of the changes before they are stored.
+     *
+     * @param approval throws to refuse them all
+     */
+    public List<Change> putAll(List<TopicConfig> wanted, Consumer<List<Change>> approval) {
         wanted.forEach(this::check);
         List<Change> changes = new ArrayList<>();
         synchronized (writing) {
@@ -336,6 +345,7 @@ public final class Topics {
             if (changes.isEmpty()) {
                 return changes;
             }
+            approval.accept(changes);
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         tell(wanted.stream().map(TopicConfig::name).distinct().toList());

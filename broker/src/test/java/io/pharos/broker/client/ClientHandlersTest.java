@@ -196,15 +196,16 @@ class ClientHandlersTest {
     }
 
     @Test
-    void groupsThatMayNotBeAreLeftOutAndNamesThatAreNoneAreRefused() {
+    void forbiddenGroupsAreSkippedAndIllegalNamesReported() {
         FakeConnection connection = world.connect();
         assertThat(answer(connection, beat("a", 0, false, "g", "-closed")).code())
                 .isZero();
         assertThat(world.clients.groups()).containsOnlyKeys("g");
 
-        Reply refused = answer(connection, beat("a", 0, false, "g", "x/.."));
-        assertThat(refused.code()).isEqualTo(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST);
-        assertThat(refused.remark()).contains("x/..");
+        Reply partial = answer(connection, beat("a", 0, false, "g", "x/.."));
+        assertThat(partial.code()).isZero();
+        assertThat(partial.remark()).contains("x/..");
+        assertThat(world.clients.groups()).containsOnlyKeys("g");
     }
 
     @Test

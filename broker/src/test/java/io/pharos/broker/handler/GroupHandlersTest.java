@@ -25,8 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupHandlersTest {
     @TempDir
@@ -72,7 +70,11 @@ class GroupHandlersTest {
     }
 
     @Test
-    void aQuestionCreatesNoGroup() {
+    void aQueryCreatesAGroupOnlyWithAutomaticCreation() {
+        assertThat(GroupConfig.decode(broker.ask(new GetGroupConfig("new")).body()))
+                .isEqualTo(GroupConfig.of("new"));
+        assertThat(broker.groups.contains("new")).isTrue();
+        broker.groups.autoCreate(false);
         assertRefused(broker.ask(new GetGroupConfig("no")), 26, "No group in this broker: [no]");
         assertThat(broker.groups.find("no")).isNull();
         assertRefused(
@@ -81,9 +83,20 @@ class GroupHandlersTest {
                 "group [a b] may only have the characters a-z A-Z 0-9 % | _ -");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aNewGroupInheritsNothingWhateverTheToolSaidOfOffsets(boolean cleanOffset) {
+    @Test
+    void offsetsOutliveTheirGroupWithoutCleanOffset() {
+        broker.queues.queue("T", 0, 0, 9);
+        broker.groups.put(GroupConfig.of("g"));
+        broker.offsets.commit("g", "T", 0, 5);
+
+        assertThat(broker.ask(new DeleteGroup("g", false))).isEqualTo(Reply.OK);
+
+        assertThat(broker.groups.find("g")).isNull();
+        assertThat(broker.offsets.find("g", "T", 0)).hasValue(5);
+    }
+
+    @Test
+    void cleanOffsetDeletesOffsetsAndRetries() {
         broker.queues.queue("T", 0, 0, 9).queue("%RETRY%g", 0, 0, 9);
         broker.groups.put(GroupConfig.of("g"));
         broker.groups.put(GroupConfig.of("other"));
@@ -97,7 +110,7 @@ class GroupHandlersTest {
         broker.send("%RETRY%g", 0, "failed", "a");
         broker.send("%DLQ%g", 0, "dead", "a");
 
-        assertThat(broker.ask(new DeleteGroup("g", cleanOffset))).isEqualTo(Reply.OK);
+        assertThat(broker.ask(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
 
         assertThat(broker.groups.find("g")).isNull();
         assertThat(broker.offsets.topicsOf("g")).isEmpty();
@@ -106,7 +119,7 @@ class GroupHandlersTest {
                 .doesNotContainKeys("%RETRY%g", "%RETRY%g+T")
                 .containsKeys("%RETRY%g2", "%DLQ%g");
         assertThat(broker.store.topics()).as("dead letters are for people").containsExactly("%DLQ%g");
-        assertThat(broker.ask(new DeleteGroup("g", cleanOffset))).isEqualTo(Reply.OK);
+        assertThat(broker.ask(new DeleteGroup("g", true))).isEqualTo(Reply.OK);
     }
 
     @Test

@@ -149,6 +149,10 @@ class SendingTest {
                 Arguments.of(message(Form.LONG, "T", 4, "", bytes("a")), 29, "queueId[4] is illegal"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", bytes("a")), 13, "message 1 of the batch"),
                 Arguments.of(flagged("T", 0x1, bytes("plain")), 13, "the body is compressed"),
+                Arguments.of(
+                        message(Form.BATCH, "T", 0, "DELAY\u00011\u0002", summed("a", 0)),
+                        13,
+                        "a batch cannot be delayed"),
                 Arguments.of(message("T", "", ""), 13, "the body is empty"),
                 Arguments.of(flagged("T", 0x80, bytes("a")), 13, "0x80"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", summed("a", 1)), 13, "does not match its checksum"),

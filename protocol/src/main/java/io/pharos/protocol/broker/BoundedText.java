@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Texts of bodies that are kept for as long as a client is connected, and so must not be huge. */
 final class BoundedText {
-    private static final int MOST_CHARS = 16 * 1024;
+    private static final int MOST_CHARS = 256 * 1024;
     private static final int MOST_NAME_CHARS = 512;
 
     private BoundedText() {}
 
-    /** A text of up to 16,384 characters; null for none. */
+    /** A text of up to 262,144 characters; null for none. */
     static @Nullable String of(String what, String member, JsonParser json) throws IOException {
         return bounded(what, member, json, MOST_CHARS);
     }

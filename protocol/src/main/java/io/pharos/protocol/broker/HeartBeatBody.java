@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * What a client says of itself in a heartbeat. Immutable. Source: the original's {@code HeartbeatData}.
@@ -73,8 +74,20 @@ public record HeartBeatBody(
      *     100,000 tags in them, texts that are too long, or no JSON
      */
     public static HeartBeatBody decode(ByteBuffer body) {
+        return decode(body, fault -> {
+            throw fault;
+        });
+    }
+
+    /**
+     * Reads a body without its faulty groups and subscriptions.
+     *
+     * @param skipped receives the fault of each such entry; it may throw it to refuse the whole body
+     * @throws RequestFailed when the body is no JSON, has no client id, or exceeds a limit of the whole client
+     */
+    public static HeartBeatBody decode(ByteBuffer body, Consumer<RequestFailed> skipped) {
         return Json.read(WHAT, body, json -> {
-            Parts parts = new Parts();
+            Parts parts = new Parts(skipped);
             Json.object(WHAT, json, parts::take);
             return parts.whole();
         });
@@ -88,6 +101,11 @@ public record HeartBeatBody(
         private int tags;
         private int fingerprint;
         private boolean without;
+        private final Consumer<RequestFailed> skipped;
+
+        Parts(Consumer<RequestFailed> skipped) {
+            this.skipped = skipped;
+        }
 
         void take(String name, JsonParser value) throws IOException {
             switch (name) {
@@ -104,7 +122,10 @@ public record HeartBeatBody(
         }
 
         private void consumer(JsonParser json) throws IOException {
-            Membership membership = Membership.read(json);
+            Membership membership = FaultyEntries.read(json, entry -> Membership.read(entry, skipped), skipped);
+            if (membership == null) {
+                return;
+            }
             consumers.put(membership.group(), membership);
             bound("consumer", consumers.size());
             tags += membership.tags();
@@ -118,6 +139,14 @@ public record HeartBeatBody(
         }
 
         private void producer(JsonParser json) throws IOException {
+            String group = FaultyEntries.read(json, Parts::producerGroup, skipped);
+            if (group != null) {
+                producers.add(group);
+                bound("producer", producers.size());
+            }
+        }
+
+        private static String producerGroup(JsonParser json) throws IOException {
             String[] group = new String[1];
             Json.object(WHAT, json, (name, value) -> {
                 if (name.equals("groupName")) {
@@ -129,8 +158,7 @@ public record HeartBeatBody(
             if (group[0] == null || group[0].isBlank()) {
                 throw Json.refused(WHAT, "a producer group must have a groupName");
             }
-            producers.add(group[0]);
-            bound("producer", producers.size());
+            return group[0];
         }
 
         private static void bound(String kind, int groups) {

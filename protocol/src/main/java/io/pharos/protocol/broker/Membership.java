@@ -2,16 +2,19 @@ package io.pharos.protocol.broker;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a client takes part in a consumer group, as it says in heartbeats. Immutable. Source: the original's {@code
- * ConsumerData}. The names of ways are kept as they come, so that a newer client's are passed on.
+ * ConsumerData}. Enum values are read by ordinal (C++) or by name in any case (Go); unknown ones are kept as they come.
  *
  * @param group its name, not empty
  * @param consumeType {@code CONSUME_PASSIVELY} (push), {@code CONSUME_ACTIVELY} (pull), {@code CONSUME_POP}; null when not
@@ -29,6 +32,17 @@ public record Membership(
         boolean unitMode,
         SortedMap<String, Subscription> subscriptions) {
     static final String WHAT = "HEART_BEAT";
+
+    // In the order of Apache RocketMQ's ordinals.
+    private static final List<String> CONSUME_TYPES = List.of("CONSUME_ACTIVELY", "CONSUME_PASSIVELY", "CONSUME_POP");
+    private static final List<String> MESSAGE_MODELS = List.of("BROADCASTING", "CLUSTERING", "LITE_SELECTIVE");
+    private static final List<String> START_POSITIONS = List.of(
+            "CONSUME_FROM_LAST_OFFSET",
+            "CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST",
+            "CONSUME_FROM_MIN_OFFSET",
+            "CONSUME_FROM_MAX_OFFSET",
+            "CONSUME_FROM_FIRST_OFFSET",
+            "CONSUME_FROM_TIMESTAMP");
 
     private static final int MOST_TOPICS = 10_000;
 
@@ -107,7 +121,7 @@ public record Membership(
         }
     }
 
-    static Membership read(JsonParser json) throws IOException {
+    static Membership read(JsonParser json, Consumer<RequestFailed> skipped) throws IOException {
         String[] texts = new String[4];
         boolean[] unit = new boolean[1];
         int[] tags = new int[1];
@@ -115,13 +129,16 @@ public record Membership(
         Json.object(WHAT, json, (name, value) -> {
             switch (name) {
                 case "groupName" -> texts[0] = BoundedText.name(WHAT, "groupName", value);
-                case "consumeType" -> texts[1] = BoundedText.name(WHAT, "consumeType", value);
-                case "messageModel" -> texts[2] = BoundedText.name(WHAT, "messageModel", value);
-                case "consumeFromWhere" -> texts[3] = BoundedText.name(WHAT, "consumeFromWhere", value);
+                case "consumeType" -> texts[1] = enumName(CONSUME_TYPES, name, value);
+                case "messageModel" -> texts[2] = enumName(MESSAGE_MODELS, name, value);
+                case "consumeFromWhere" -> texts[3] = enumName(START_POSITIONS, name, value);
                 case "unitMode" -> unit[0] = Json.flag(value);
                 case "subscriptionDataSet" ->
                     Json.list(WHAT, value, element -> {
-                        Subscription subscription = Subscription.read(element);
+                        Subscription subscription = FaultyEntries.read(element, Subscription::read, skipped);
+                        if (subscription == null) {
+                            return;
+                        }
                         subscriptions.put(subscription.topic(), subscription);
                         tags[0] += tagsOf(subscription);
                         boundTags(tags[0]);
@@ -137,5 +154,15 @@ public record Membership(
             throw Json.refused(WHAT, "a consumer group must have a groupName");
         }
         return new Membership(texts[0], texts[1], texts[2], texts[3], unit[0], subscriptions);
+    }
+
+    private static @Nullable String enumName(List<String> names, String member, JsonParser json) throws IOException {
+        String text = BoundedText.name(WHAT, member, json);
+        for (int i = 0; i < names.size(); i++) {
+            if (names.get(i).equalsIgnoreCase(text) || Integer.toString(i).equals(text)) {
+                return names.get(i);
+            }
+        }
+        return text;
     }
 }

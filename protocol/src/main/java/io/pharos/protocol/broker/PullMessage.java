@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param sysFlag bits below
  * @param commitOffset to be committed when {@link #COMMIT} is set
  * @param suspendMillis how long it may be held when {@link #SUSPEND} is set
- * @param subscription expression, when {@link #SUBSCRIPTION} is set; at most 4,096 characters; null for all
+ * @param subscription expression, when {@link #SUBSCRIPTION} is set; at most 262,144 characters; null for all
  * @param subVersion of the client's subscription
  * @param expressionType TAG, SQL92 or null, which is TAG
  * @param maxBytes of all messages; null when not said
@@ -80,7 +80,7 @@ public record PullMessage(
     /** Bit of the flag: it carries its own subscription. */
     public static final int SUBSCRIPTION = 0x4;
 
-    private static final int MOST_CHARS = 4 * 1024;
+    private static final int MOST_CHARS = 256 * 1024;
     private static final int MOST_TYPE_CHARS = 64;
 
     /** What it brings is kept for as long as it is held, so it brings nothing long, and no body: no client has one to send. */

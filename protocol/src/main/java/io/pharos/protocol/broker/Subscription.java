@@ -34,7 +34,7 @@ public record Subscription(
     public static final String TAG = "TAG";
 
     private static final String WHAT = "subscription";
-    private static final int MOST_TAGS = 4096;
+    private static final int MOST_TAGS = 32_768;
 
     /** Copies the collections. */
     public Subscription {
@@ -91,7 +91,7 @@ public record Subscription(
         json.writeEndObject();
     }
 
-    /** Reads it as a value within a document; refused when it has no topic, or more than 4096 tags. */
+    /** Reads it as a value within a document; refused when it has no topic, or more than 32,768 tags. */
     public static Subscription read(JsonParser json) throws IOException {
         Parts parts = new Parts();
         Json.object(WHAT, json, parts::take);

@@ -210,14 +210,14 @@ class ClientBodiesTest {
     void hostileSubscriptionsAreRefusedByWhatIsTooMuchInThem() {
         String start = "{\"clientID\":\"c\",\"consumerDataSet\":[{\"groupName\":\"g\",\"subscriptionDataSet\":[";
         assertRefused(
-                start + "{\"topic\":\"t\",\"subString\":\"" + "s".repeat(16_385) + "\"}]}]}",
-                "subString has 16385 characters; at most 16384 are allowed");
+                start + "{\"topic\":\"t\",\"subString\":\"" + "s".repeat(262_145) + "\"}]}]}",
+                "subString has 262145 characters; at most 262144 are allowed");
         assertRefused(
-                start + "{\"topic\":\"t\",\"tagsSet\":[" + many("\"%d\"", 4_097) + "]}]}]}",
-                "it has more than 4096 tags; use fewer, or *");
+                start + "{\"topic\":\"t\",\"tagsSet\":[" + many("\"%d\"", 32_769) + "]}]}]}",
+                "it has more than 32768 tags; use fewer, or *");
         assertRefused(
-                start + "{\"topic\":\"t\",\"codeSet\":[" + many("%d", 4_097) + "]}]}]}",
-                "it has more than 4096 tags; use fewer, or *");
+                start + "{\"topic\":\"t\",\"codeSet\":[" + many("%d", 32_769) + "]}]}]}",
+                "it has more than 32768 tags; use fewer, or *");
         assertRefused(start + "{\"subString\":\"*\"}]}]}", "it must have a topic");
     }
 

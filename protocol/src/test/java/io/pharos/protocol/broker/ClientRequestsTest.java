@@ -136,18 +136,18 @@ class ClientRequestsTest {
     @ValueSource(booleans = {true, false})
     void aPullBringsNothingLongThatWouldBeKeptWhileItIsHeld(boolean lite) {
         String name = lite ? "LITE_PULL_MESSAGE" : "PULL_MESSAGE";
-        PullMessage most = pull(lite, "x".repeat(4_096));
+        PullMessage most = pull(lite, "x".repeat(262_144));
         assertThat(most.spec().decode(Command.request(11, 1, most.toExt(), Command.NO_BODY)))
                 .isEqualTo(most);
         assertThatThrownBy(() ->
                         most.spec().decode(Command.request(11, 1, most.toExt(), ByteBuffer.wrap(new byte[15_000_000]))))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage(name + " refused: it has a body of 15000000 bytes, and must have none");
-        PullMessage more = pull(lite, "x".repeat(4_097));
+        PullMessage more = pull(lite, "x".repeat(262_145));
         assertThatThrownBy(() -> more.spec().decode(Command.request(11, 1, more.toExt(), Command.NO_BODY)))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageStartingWith(name + ": header field subscription is [xxx")
-                .hasMessageEndingWith("it has 4097 characters and may have 4096");
+                .hasMessageEndingWith("it has 262145 characters and may have 262144");
     }
 
     private static PullMessage pull(boolean lite, String subscription) {
