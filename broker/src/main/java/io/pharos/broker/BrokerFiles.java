@@ -9,6 +9,7 @@ import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
@@ -37,8 +38,14 @@ record BrokerFiles(
         DelayedMessages delayed) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerFiles.class);
 
-    /** Offsets may take up a sixth of the heap; one takes 80 bytes. */
-    private static final int HEAP_OF_AN_OFFSET = 480;
+    /** Includes the copies made while the table is written: 550,000 offsets on the default heap. */
+    private static final int HEAP_OF_AN_OFFSET = 470;
+
+    /** Includes the encoded table and the registration: 100,000 topics on the default heap, which a name server accepts. */
+    private static final int HEAP_PER_TOPIC = 2_560;
+
+    /** A group's JSON is larger than a topic's: 50,000 groups on the default heap. */
+    private static final int HEAP_PER_GROUP = 5_120;
 
     /**
      * Opens them. The store comes first: it keeps a second broker out of the folder.
@@ -64,12 +71,18 @@ record BrokerFiles(
                 arrivals);
         try {
             Path folder = config.configFolder();
-            Topics topics = Topics.open(folder.resolve("topics.json"), topics(config, live), FileOps.system(), clock);
+            Topics topics = Topics.open(
+                    folder.resolve("topics.json"),
+                    topics(config, live),
+                    FileOps.system(),
+                    clock,
+                    new TableQuota(Machine.heapBytes() / HEAP_PER_TOPIC));
             Groups groups = Groups.open(
                     folder.resolve("subscriptionGroup.json"),
                     live.autoCreateSubscriptionGroup(),
                     FileOps.system(),
-                    clock);
+                    clock,
+                    new TableQuota(Machine.heapBytes() / HEAP_PER_GROUP));
             StoreQueues queues = new StoreQueues(store, topics);
             Offsets offsets = Offsets.open(
                     folder.resolve("consumerOffset.json"),

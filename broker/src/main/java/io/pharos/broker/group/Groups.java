@@ -3,6 +3,7 @@ package io.pharos.broker.group;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.table.TableFile;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.AttributeChanges;
 import io.pharos.protocol.broker.GroupConfig;
@@ -46,6 +47,7 @@ public final class Groups {
             "CID_RMQ_SYS_TRANS");
 
     private final TableFile file;
+    private final TableQuota quota;
     private final Clock clock;
     private volatile boolean autoCreate;
     private final Object writing = new Object();
@@ -54,7 +56,8 @@ public final class Groups {
     /** The groups of the table, where each pull and heartbeat finds them fast. */
     private volatile Map<String, GroupConfig> byName = Map.of();
 
-    private Groups(TableFile file, boolean autoCreate, Clock clock) {
+    private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota) {
+        this.quota = quota;
         this.file = file;
         this.autoCreate = autoCreate;
         this.clock = clock;
@@ -74,9 +77,15 @@ public final class Groups {
      * @throws IOException when there are files and none can be read: groups are not forgotten silently
      */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock) throws IOException {
+        return open(path, autoCreate, files, clock, TableQuota.UNLIMITED);
+    }
+
+    /** The same with a limit on the table's growth. */
+    public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota)
+            throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
         Optional<byte[]> content = file.load("to begin without groups");
-        Groups groups = new Groups(file, autoCreate, clock);
+        Groups groups = new Groups(file, autoCreate, clock, quota);
         if (content.isPresent()) {
             groups.publish(GroupTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -320,6 +329,7 @@ public final class Groups {
     }
 
     private void store(String what, Map<String, GroupConfig> groups, Map<String, Map<String, Integer>> forbidden) {
+        quota.check(what, "groups", byName.keySet(), groups.keySet());
         TableFile.change(what, "groups", table.groups().size(), groups.size(), () -> write(groups, forbidden));
     }
 

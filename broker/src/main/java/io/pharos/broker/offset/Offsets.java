@@ -39,7 +39,7 @@ public final class Offsets {
 
     private final OffsetFile file;
     private final QueueBounds bounds;
-    private final Room room;
+    private final OffsetQuota quota;
     private final ProgressTable table;
 
     /** Held while the file is written, and by what must be on disk before it can be seen. */
@@ -51,10 +51,10 @@ public final class Offsets {
     /** What the journal does not have yet. Entered after the change, taken out before it is collected. */
     private final Set<GroupTopic> unnoted = ConcurrentHashMap.newKeySet();
 
-    private Offsets(OffsetFile file, QueueBounds bounds, Room room, ProgressTable table) {
+    private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table) {
         this.file = file;
         this.bounds = bounds;
-        this.room = room;
+        this.quota = quota;
         this.table = table;
     }
 
@@ -64,14 +64,15 @@ public final class Offsets {
      * @param file {@code consumerOffset.json}; its folder is created at the first write
      * @param bounds asked when somebody asks for an offset or commits one, not before
      * @param clock stamps the data version
-     * @param most offsets that are remembered, about; what the files have beyond that is taken all the same
+     * @param most offsets that are stored, for at most a fifth as many pairs of group and topic;
+     *     what the files have beyond that is taken all the same
      * @throws IOException when files are there that cannot be read or of which none is good; names file and remedy
      */
     public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long most)
             throws IOException {
         OffsetFile source = new OffsetFile(file, files, clock);
-        Room room = new Room(most);
-        Offsets offsets = new Offsets(source, bounds, room, new ProgressTable(clock, room));
+        OffsetQuota quota = new OffsetQuota(most);
+        Offsets offsets = new Offsets(source, bounds, quota, new ProgressTable(clock, quota));
         offsets.take(source.load());
         int noted = source.loadChanges(changes -> {
             offsets.take(changes);
@@ -173,20 +174,16 @@ public final class Offsets {
     public Commit commit(String group, String topic, int queueId, long offset, boolean mayRewind) {
         GroupTopic key = new GroupTopic(group, topic);
         long end = checkedEnd("offset", key, queueId, offset);
-        Progress before = table.find(key);
-        boolean isFirst = before == null || before.offset(queueId).isEmpty();
-        if (isFirst && room.isFull()) {
+        if (!quota.tryAdd(table.find(key), queueId)) {
             throw key.refusal(
                     ResponseCode.SYSTEM_ERROR,
                     "offset " + offset,
                     queueId,
-                    "this broker has room for " + room.most()
-                            + " offsets; delete groups and topics that nobody uses, or give it more PHAROS_HEAP");
+                    "this broker stores " + quota.usage()
+                            + "; delete groups and topics that nobody uses, or give it more PHAROS_HEAP");
         }
         Commit outcome = settled(key, table.enter(key), queueId).commit(queueId, offset, end, mayRewind);
-        if (isFirst) {
-            room.takeForQueue();
-        }
+
         if (outcome == Commit.TAKEN) {
             changed(key);
         }
@@ -241,7 +238,7 @@ public final class Offsets {
     public void followReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
         Progress progress = table.find(key);
-        if (progress != null && progress.hasResets()) {
+        if (progress != null && progress.findReset(queueId).isPresent()) {
             progress.followReset(queueId, bounds.maxOffset(topic, queueId));
             changed(key);
         }
@@ -260,11 +257,9 @@ public final class Offsets {
 
     /** Notes what a group was given to consume from a queue; in memory only, and as far as there is room. */
     public void pulled(String group, String topic, int queueId, long offset, long nextOffset) {
-        if (room.isFull() && findPulled(group, topic, queueId).isEmpty()) {
-            return;
-        }
-        if (table.enter(new GroupTopic(group, topic)).pulled(queueId, offset, nextOffset)) {
-            room.takeForQueue();
+        GroupTopic key = new GroupTopic(group, topic);
+        if (quota.tryAdd(table.find(key), queueId)) {
+            table.enter(key).pulled(queueId, offset, nextOffset);
         }
     }
 

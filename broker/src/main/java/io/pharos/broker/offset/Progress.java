@@ -1,229 +1,290 @@
 package io.pharos.broker.offset;
 
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one group is in the queues of one topic. Thread-safe: reads wait for nothing, and changes of offsets and resets exclude
- * each other. What was given out is noted without waiting for them, so that an answer which a reset overtook is noted after it:
- * until the next answer it is shown as on its way. It leads nobody past the reset, which is told to whoever asks until one
- * follows it.
+ * The consumer offsets of one group in the queues of one topic. Thread-safe. There is one instance for each group and
+ * topic, so its size decides how many offsets fit on the heap.
  */
 final class Progress {
-    private final Map<Integer, Long> offsets = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> resets = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> pulls = new ConcurrentHashMap<>();
+    private static final long NONE = -1;
 
-    /** Queues whose offset is of an earlier run, and may be of messages that were lost since. */
-    private final Set<Integer> doubted = ConcurrentHashMap.newKeySet();
+    /** Sorted by queue id. */
+    private final List<QueueState> queues = new ArrayList<>(1);
 
-    /** Queues that are read anew after a reset. */
-    private final Map<Integer, Reread> rereads = new ConcurrentHashMap<>();
+    private static final class QueueState {
+        final int id;
+        long offset = NONE;
+
+        /** Target of a reset that no consumer has followed yet. */
+        long reset = NONE;
+
+        /** Where the last pull ended. */
+        long pulled = NONE;
+
+        /** Whether the offset is from an earlier run, and may cover messages that were lost since. */
+        boolean doubted;
+
+        @Nullable
+        Reread reread;
+
+        QueueState(int id) {
+            this.id = id;
+        }
+
+        void resetTo(long target) {
+            offset = target;
+            reset = target;
+            pulled = NONE;
+            doubted = false;
+            reread = null;
+        }
+    }
 
     /**
-     * What was given out of a queue since a reset. Who had it before may still commit what he consumed then.
+     * What was delivered since a reset. The queue's former owner may still commit what it consumed before.
      *
-     * @param given up to here
-     * @param until nobody had consumed more before
+     * @param given end of what was delivered again
+     * @param until end of what was consumed before
      */
     private record Reread(long given, long until) {}
 
-    /** In a new topic, of a group that had consumed of a deleted one of the name: reads all of it as after a reset. */
+    /** For a group that consumed a deleted topic of the same name: it reads the new one as after a reset. */
     static Progress anew(Map<Integer, Long> consumed) {
         Progress progress = new Progress();
-        consumed.forEach((queueId, until) -> progress.rereads.put(queueId, new Reread(0, until)));
+        consumed.forEach((queueId, until) -> progress.enter(queueId).reread = new Reread(0, until));
         return progress;
     }
 
-    /** Up to where members may have consumed, and may yet commit; without queues of which they had nothing. */
-    synchronized Map<Integer, Long> consumed() {
-        Map<Integer, Long> most = new HashMap<>(offsets);
-        pulls.forEach((queueId, next) -> most.merge(queueId, next, Math::max));
-        rereads.forEach((queueId, reread) -> most.merge(queueId, reread.until, Math::max));
-        most.values().removeIf(offset -> offset == 0);
-        return most;
+    /** Index of the first queue whose id is not lower. */
+    private int indexOf(int queueId) {
+        int low = 0;
+        int high = queues.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (queues.get(middle).id < queueId) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private @Nullable QueueState find(int queueId) {
+        int index = indexOf(queueId);
+        return index < queues.size() && queues.get(index).id == queueId ? queues.get(index) : null;
+    }
+
+    private QueueState enter(int queueId) {
+        QueueState queue = find(queueId);
+        if (queue == null) {
+            queue = new QueueState(queueId);
+            queues.add(indexOf(queueId), queue);
+        }
+        return queue;
+    }
+
+    private synchronized OptionalLong get(int queueId, ToLongFunction<QueueState> field) {
+        QueueState queue = find(queueId);
+        long value = queue == null ? NONE : field.applyAsLong(queue);
+        return value == NONE ? OptionalLong.empty() : OptionalLong.of(value);
+    }
+
+    private synchronized SortedMap<Integer, Long> collect(ToLongFunction<QueueState> field) {
+        SortedMap<Integer, Long> values = new TreeMap<>();
+        for (QueueState queue : queues) {
+            long value = field.applyAsLong(queue);
+            if (value != NONE) {
+                values.put(queue.id, value);
+            }
+        }
+        return values;
+    }
+
+    /** How far members may have consumed, and may still commit; without queues of which they received nothing. */
+    Map<Integer, Long> consumed() {
+        return collect(queue -> {
+            long max = Math.max(Math.max(queue.offset, queue.pulled), queue.reread == null ? 0 : queue.reread.until);
+            return max == 0 ? NONE : max;
+        });
     }
 
     OptionalLong offset(int queueId) {
-        return optional(offsets.get(queueId));
+        return get(queueId, queue -> queue.offset);
     }
 
     OptionalLong pull(int queueId) {
-        return optional(pulls.get(queueId));
+        return get(queueId, queue -> queue.pulled);
     }
 
-    boolean isEmpty() {
-        return offsets.isEmpty();
-    }
-
-    /** How much is remembered: offsets that were committed, and such as were given out. */
-    int size() {
-        return offsets.size() + pulls.size();
+    OptionalLong findReset(int queueId) {
+        return get(queueId, queue -> queue.reset);
     }
 
     SortedMap<Integer, Long> offsets() {
-        return new TreeMap<>(offsets);
+        return collect(queue -> queue.offset);
     }
 
     SortedMap<Integer, Long> resets() {
-        return new TreeMap<>(resets);
+        return collect(queue -> queue.reset);
+    }
+
+    synchronized boolean isEmpty() {
+        return queues.stream().allMatch(queue -> queue.offset == NONE);
+    }
+
+    /** Number of queues that the group has pulled or committed in. */
+    synchronized int size() {
+        return queues.size();
+    }
+
+    synchronized boolean contains(int queueId) {
+        return find(queueId) != null;
     }
 
     /**
      * Stores an offset; a lower one only with {@code mayRewind}.
      *
-     * @param end of the queue: a known offset beyond it is of messages that were lost, and gives way
+     * @param end of the queue: a stored offset after it covers lost messages, and is always replaced
      */
     synchronized Commit commit(int queueId, long offset, long end, boolean mayRewind) {
-        if (!offsets.containsKey(queueId)) {
-            // Nobody had got this far in a deleted queue: it is a place in the new one.
-            rereads.computeIfPresent(queueId, (queue, reread) -> offset > reread.until ? null : reread);
+        QueueState queue = enter(queueId);
+        if (queue.offset == NONE && queue.reread != null && offset > queue.reread.until) {
+            // No member got this far in the deleted queue, so the offset belongs to the new one.
+            queue.reread = null;
         }
-        if (resets.containsKey(queueId) || isAhead(queueId, offset)) {
+        if (queue.reset != NONE || (queue.reread != null && offset > queue.reread.given)) {
             return Commit.RESET_PENDING;
         }
-        Long known = offsets.get(queueId);
-        if (!mayRewind && known != null && offset < known && known <= end) {
+        if (!mayRewind && offset < queue.offset && queue.offset <= end) {
             return Commit.LOWER;
         }
-        if (known != null && offset == known) {
+        if (offset == queue.offset) {
             return Commit.SAME;
         }
-        offsets.put(queueId, offset);
+        queue.offset = offset;
         return Commit.TAKEN;
     }
 
-    /** Whether an offset is beyond what was given out since a reset. */
-    private boolean isAhead(int queueId, long offset) {
-        Reread reread = rereads.get(queueId);
-        return reread != null && offset > reread.given;
+    /** Whether an offset was consumed before a reset, and not delivered since. */
+    synchronized boolean hadConsumed(int queueId, long offset) {
+        QueueState queue = find(queueId);
+        return queue != null && queue.reread != null && offset > queue.reread.given && offset <= queue.reread.until;
     }
 
-    /** Whether an offset is of what was consumed before, and not given out since. */
-    boolean hadConsumed(int queueId, long offset) {
-        Reread reread = rereads.get(queueId);
-        return reread != null && offset > reread.given && offset <= reread.until;
-    }
-
-    /** A reset is followed: from now on what is given out from there on may be committed. */
+    /** A consumer follows a reset: what is delivered from there on may be committed. */
     synchronized void followReset(int queueId, long end) {
-        Long target = resets.remove(queueId);
-        Reread before = rereads.get(queueId);
-        long until = before == null ? end : Math.max(end, before.until);
-        if (target != null && target < until) {
-            rereads.put(queueId, new Reread(target, until));
+        QueueState queue = find(queueId);
+        if (queue != null && queue.reset != NONE) {
+            long until = queue.reread == null ? end : Math.max(end, queue.reread.until);
+            if (queue.reset < until) {
+                queue.reread = new Reread(queue.reset, until);
+            }
+            queue.reset = NONE;
         }
     }
 
     /**
-     * Resets an offset to where it is: up to another one messages were lost, and others have come in their place.
+     * Resets a queue to its stored offset: messages up to {@code consumed} were lost, and others have replaced them.
      *
-     * @return false when a reset waits already
+     * @return false when there is no offset, or a reset is pending already
      */
     synchronized boolean putBack(int queueId, long consumed) {
-        Long known = offsets.get(queueId);
-        if (known == null || resets.putIfAbsent(queueId, known) != null) {
+        QueueState queue = find(queueId);
+        if (queue == null || queue.offset == NONE || queue.reset != NONE) {
             return false;
         }
-        rereads.put(queueId, new Reread(known, consumed));
+        queue.reset = queue.offset;
+        queue.reread = new Reread(queue.offset, consumed);
         return true;
     }
 
     /**
-     * Resets a group without an offset to the first message: it had consumed up to another offset in a queue that is gone.
+     * Resets a group without an offset to the first message: it had reached {@code consumed} in a deleted queue.
      *
      * @return false when it has an offset
      */
     synchronized boolean beginAnew(int queueId, long first, long consumed) {
-        return offsets.putIfAbsent(queueId, first) == null && putBack(queueId, consumed);
-    }
-
-    /** What there is from an offset to before another one was given out; gives whether it is the first of its queue. */
-    boolean pulled(int queueId, long from, long next) {
-        boolean isFirst = pulls.put(queueId, next) == null;
-        if (!rereads.isEmpty()) {
-            rereads.computeIfPresent(queueId, (queue, reread) -> {
-                long given = from <= reread.given ? Math.max(next, reread.given) : reread.given;
-                return given >= reread.until ? null : new Reread(given, reread.until);
-            });
+        QueueState queue = enter(queueId);
+        if (queue.offset != NONE) {
+            return false;
         }
-        return isFirst;
+        queue.offset = first;
+        return putBack(queueId, consumed);
     }
 
-    /** Whoever reads where he likes goes on at an offset: beyond what was given out he has left the rest out. */
-    void seek(int queueId, long from) {
-        if (!rereads.isEmpty()) {
-            rereads.computeIfPresent(queueId, (queue, reread) -> from > reread.given ? null : reread);
+    /** Records the delivery of the messages from {@code from} to before {@code next}. */
+    synchronized void pulled(int queueId, long from, long next) {
+        QueueState queue = enter(queueId);
+        queue.pulled = next;
+        Reread reread = queue.reread;
+        if (reread != null) {
+            long given = from <= reread.given ? Math.max(next, reread.given) : reread.given;
+            queue.reread = given >= reread.until ? null : new Reread(given, reread.until);
+        }
+    }
+
+    /** A consumer that can seek requests an offset. If it skips what a reset would redeliver, its commits count again. */
+    synchronized void seek(int queueId, long from) {
+        QueueState queue = find(queueId);
+        if (queue != null && queue.reread != null && from > queue.reread.given) {
+            queue.reread = null;
         }
     }
 
     synchronized void reset(Map<Integer, Long> targets) {
-        offsets.putAll(targets);
-        resets.putAll(targets);
-        doubted.removeAll(targets.keySet());
-        pulls.keySet().removeAll(targets.keySet());
-        rereads.keySet().removeAll(targets.keySet());
+        targets.forEach((queueId, target) -> enter(queueId).resetTo(target));
     }
 
-    OptionalLong findReset(int queueId) {
-        return optional(resets.get(queueId));
+    /** Replaces all state with these offsets. */
+    synchronized void replace(Map<Integer, Long> offsets) {
+        queues.clear();
+        offsets.forEach((queueId, offset) -> enter(queueId).offset = offset);
     }
 
-    boolean hasResets() {
-        return !resets.isEmpty();
+    /** Marks all offsets as loaded from an earlier run. */
+    synchronized void doubt() {
+        queues.forEach(queue -> queue.doubted = queue.offset != NONE);
     }
 
-    /** Makes these the offsets, whatever was known. */
-    synchronized void replace(Map<Integer, Long> copied) {
-        offsets.putAll(copied);
-        offsets.keySet().retainAll(copied.keySet());
-        resets.clear();
-        doubted.clear();
-        pulls.clear();
-        rereads.clear();
-    }
-
-    /** All offsets are of an earlier run. */
-    void doubt() {
-        doubted.addAll(offsets.keySet());
-    }
-
-    /** Queues whose offset was not compared yet with what its queue had at the start; changes while it is read. */
+    /** Queues whose offset has not been compared with the queue's end at startup. */
     Set<Integer> doubted() {
-        return doubted;
+        return collect(queue -> queue.doubted ? queue.offset : NONE).keySet();
     }
 
-    boolean isDoubted(int queueId) {
-        return !doubted.isEmpty() && doubted.contains(queueId);
+    synchronized boolean isDoubted(int queueId) {
+        QueueState queue = find(queueId);
+        return queue != null && queue.doubted;
     }
 
     /**
-     * Ends the doubt about an offset: one beyond what the queue had at the start is reset to there, because consumers that were
-     * there before would go on where they were.
+     * Checks a loaded offset. One after the queue's end at startup is reset to that end, because running consumers would
+     * resume where they were.
      *
-     * @return the offset that was put back; empty when it was none
+     * @return the offset that was replaced, if any
      */
     synchronized OptionalLong settle(int queueId, long endAtStart) {
-        Long known = offsets.get(queueId);
-        OptionalLong lost = OptionalLong.empty();
-        if (known != null && known > endAtStart && isDoubted(queueId)) {
-            offsets.put(queueId, endAtStart);
-            resets.put(queueId, endAtStart);
-            rereads.put(queueId, new Reread(endAtStart, known));
-            lost = OptionalLong.of(known);
+        QueueState queue = find(queueId);
+        if (queue == null || !queue.doubted) {
+            return OptionalLong.empty();
         }
-        // Last, because whoever finds no doubt takes the offset as it is.
-        doubted.remove(queueId);
-        return lost;
-    }
-
-    private static OptionalLong optional(@Nullable Long value) {
-        return value == null ? OptionalLong.empty() : OptionalLong.of(value);
+        queue.doubted = false;
+        long loaded = queue.offset;
+        if (loaded <= endAtStart) {
+            return OptionalLong.empty();
+        }
+        queue.offset = endAtStart;
+        queue.reset = endAtStart;
+        queue.reread = new Reread(endAtStart, loaded);
+        return OptionalLong.of(loaded);
     }
 }

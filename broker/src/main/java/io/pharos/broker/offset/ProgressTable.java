@@ -25,7 +25,7 @@ final class ProgressTable {
     private static final Duration MEMORY_OF_DELETED = Duration.ofDays(1);
 
     private final Clock clock;
-    private final Room room;
+    private final OffsetQuota quota;
     private final Map<GroupTopic, Progress> table = new ConcurrentHashMap<>();
 
     /** Changed while the table's entry is locked. */
@@ -45,11 +45,11 @@ final class ProgressTable {
     /**
      * Has nothing yet.
      *
-     * @param room an entry takes its own; who enters something in a queue takes that of the queue
+     * @param quota counts each entry; callers count the offsets in it
      */
-    ProgressTable(Clock clock, Room room) {
+    ProgressTable(Clock clock, OffsetQuota quota) {
         this.clock = clock;
-        this.room = room;
+        this.quota = quota;
     }
 
     /** What is known of a group in a topic; null for nothing. */
@@ -72,7 +72,7 @@ final class ProgressTable {
                 ? known
                 : table.computeIfAbsent(key, first -> {
                     topics.add(first);
-                    room.takeForGroup();
+                    quota.addSubscription();
                     Deleted before = deleted.remove(first);
                     return before == null ? new Progress() : Progress.anew(before.consumed);
                 });
@@ -88,7 +88,7 @@ final class ProgressTable {
 
     /** Counts anew how much room is taken. */
     void count() {
-        room.count(table.values());
+        quota.count(table.values());
     }
 
     /** The topics that a group has offsets of. */

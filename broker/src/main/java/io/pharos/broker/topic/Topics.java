@@ -3,6 +3,7 @@ package io.pharos.broker.topic;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.table.TableFile;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.AttributeChanges;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Quoted;
@@ -54,6 +55,7 @@ public final class Topics {
 
     private final TopicSettings settings;
     private final TableFile file;
+    private final TableQuota quota;
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final Object writing = new Object();
@@ -64,7 +66,8 @@ public final class Topics {
     private volatile boolean autoCreate;
     private volatile State state = State.of(new TopicTable(DataVersion.NONE, new TreeMap<>(), new TreeMap<>()));
 
-    private Topics(TopicSettings settings, TableFile file, Clock clock) {
+    private Topics(TopicSettings settings, TableFile file, Clock clock, TableQuota quota) {
+        this.quota = quota;
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
         this.file = file;
@@ -93,9 +96,15 @@ public final class Topics {
      * @throws IOException when there are files and none can be read: topics are not forgotten silently
      */
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock) throws IOException {
+        return open(path, settings, files, clock, TableQuota.UNLIMITED);
+    }
+
+    /** The same with a limit on the table's growth. */
+    public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock, TableQuota quota)
+            throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
         Optional<byte[]> content = file.load("to begin without topics");
-        Topics topics = new Topics(settings, file, clock);
+        Topics topics = new Topics(settings, file, clock, quota);
         if (content.isPresent()) {
             topics.state = State.of(TopicTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -432,6 +441,7 @@ public final class Topics {
     }
 
     private void store(String what, SortedMap<String, TopicConfig> topics) {
+        quota.check(what, "topics", state.byName.keySet(), topics.keySet());
         TableFile.change(what, "topics", state.byName.size(), topics.size(), () -> write(topics));
     }
 

@@ -57,7 +57,7 @@ class OffsetsTest {
 
     @Test
     void whereThereIsNoRoomForMoreThoseThatAreThereGoOn() throws Exception {
-        Offsets small = Offsets.open(FILE, files, queues, clock, 19);
+        Offsets small = Offsets.open(FILE, files, queues, clock, 10);
         small.commit("G", "T", 0, 20);
         small.pulled("H", "T", 0, 10, 30);
         assertThatThrownBy(() -> small.commit("I", "T", 0, 20))
@@ -72,6 +72,19 @@ class OffsetsTest {
 
         small.deleteGroup("H");
         assertThat(small.commit("I", "T", 0, 20)).isEqualTo(Commit.TAKEN);
+    }
+
+    @Test
+    void allStatedOffsetsFitAlthoughTheirQueuesArePulledToo() throws Exception {
+        Offsets small = Offsets.open(FILE, files, queues, clock, 10);
+        for (int queueId = 0; queueId < 10; queueId++) {
+            queues.queue("W", queueId, 0, 5);
+            small.pulled("G" + queueId % 2, "W", queueId, 0, 5);
+            assertThat(small.commit("G" + queueId % 2, "W", queueId, 5)).isEqualTo(Commit.TAKEN);
+        }
+
+        assertThatThrownBy(() -> small.commit("G1", "W", 0, 5))
+                .hasMessageContaining("10 of at most 10 offsets, for 2 of at most 2 pairs of group and topic");
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.pharos.broker.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.base.FileOps;
 import io.pharos.broker.offset.MemoryFileOps;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.ManualClock;
@@ -19,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -309,6 +312,22 @@ class TopicsTest {
             assertThat(created.get(i)).isEqualTo(topics.find("T" + i % 4));
         }
         assertThat(open(true).all()).isEqualTo(topics.all());
+    }
+
+    @Test
+    void theHeapLimitRefusesNewTopicsButNoChanges(@TempDir Path folder) throws Exception {
+        TopicSettings settings = new TopicSettings("c", "b", true, 8, true, true, "", 18);
+        Path file = folder.resolve("limited.json");
+        int max = Topics.open(file, settings, FileOps.system(), clock).all().size() + 1;
+        Topics limited = Topics.open(file, settings, FileOps.system(), clock, new TableQuota(max));
+
+        assertThatThrownBy(() -> limited.put(topic("L".repeat(65), 1))).hasMessageContaining("PHAROS_HEAP");
+        limited.put(topic("T", 1));
+        assertThatThrownBy(() -> limited.createForSend("U", "", 1)).hasMessageContaining("its heap allows " + max);
+
+        Topics overfull = Topics.open(file, settings, FileOps.system(), clock, new TableQuota(1));
+        overfull.put(topic("T", 2));
+        assertThat(overfull.writeQueues("T")).isEqualTo(2);
     }
 
     @Test

@@ -1,0 +1,56 @@
+package io.pharos.broker.offset;
+
+import java.util.Collection;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the offset table by two independent limits: offsets, and subscriptions (pairs of group and topic). Thread-safe;
+ * concurrent additions may exceed a limit slightly.
+ */
+final class OffsetQuota {
+    /** A subscription needs about as much heap as this many offsets. */
+    private static final int OFFSETS_PER_SUBSCRIPTION = 5;
+
+    private final long maxOffsets;
+    private final long maxSubscriptions;
+    private final AtomicLong offsets = new AtomicLong();
+    private final AtomicLong subscriptions = new AtomicLong();
+
+    OffsetQuota(long maxOffsets) {
+        this.maxOffsets = maxOffsets;
+        maxSubscriptions = Math.max(1, maxOffsets / OFFSETS_PER_SUBSCRIPTION);
+    }
+
+    /**
+     * Counts the offset of a queue, unless it is counted already.
+     *
+     * @param subscription null when the group has no offset in the topic yet
+     * @return false when that would exceed a limit
+     */
+    boolean tryAdd(@Nullable Progress subscription, int queueId) {
+        if (subscription != null && subscription.contains(queueId)) {
+            return true;
+        }
+        if (offsets.get() >= maxOffsets || (subscription == null && subscriptions.get() >= maxSubscriptions)) {
+            return false;
+        }
+        offsets.incrementAndGet();
+        return true;
+    }
+
+    void addSubscription() {
+        subscriptions.incrementAndGet();
+    }
+
+    /** Recounts, so that deleted entries free their capacity. */
+    void count(Collection<Progress> table) {
+        subscriptions.set(table.size());
+        offsets.set(table.stream().mapToLong(Progress::size).sum());
+    }
+
+    String usage() {
+        return offsets + " of at most " + maxOffsets + " offsets, for " + subscriptions + " of at most "
+                + maxSubscriptions + " pairs of group and topic";
+    }
+}

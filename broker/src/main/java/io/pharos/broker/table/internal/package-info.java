@@ -1,0 +1,5 @@
+/** Limits of the tables. Not public API. */
+@NullMarked
+package io.pharos.broker.table.internal;
+
+import org.jspecify.annotations.NullMarked;
