@@ -14,6 +14,9 @@ import io.pharos.app.internal.drain.UndrainCommand;
 import io.pharos.app.internal.group.GroupCommand;
 import io.pharos.app.internal.message.DlqCommand;
 import io.pharos.app.internal.message.MessageCommand;
+import io.pharos.app.internal.messaging.ConsumeCommand;
+import io.pharos.app.internal.messaging.PerfCommand;
+import io.pharos.app.internal.messaging.ProduceCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
@@ -86,6 +89,8 @@ public final class Main {
         commands.put("standalone", () -> new StandaloneCommand(end));
         commands.put("nameserver", () -> new NameServerCommand(end));
         commands.put("broker", () -> new CommandLine(new BrokerCommand(end)).addSubcommand(new CopyMetadataCommand()));
+        commands.put("produce", ProduceCommand::new);
+        commands.put("consume", ConsumeCommand::new);
         commands.put("topic", TopicCommand::new);
         commands.put("group", GroupCommand::new);
         commands.put("message", MessageCommand::new);
@@ -97,6 +102,7 @@ public final class Main {
         commands.put("config", ConfigCommand::new);
         commands.put("fence", FenceCommand::new);
         commands.put("kv", KvCommand::new);
+        commands.put("perf", PerfCommand::new);
         commands.put("explain", ExplainCommand::new);
         commands.put("completion", CompletionCommand::new);
         commands.put("version", VersionCommand::new);

@@ -29,6 +29,7 @@ public final class ConsumerBuilder {
     private @Nullable Path offsetDirectory;
     private @Nullable Integer maxRetries;
     private boolean broadcast;
+    private boolean registers = true;
     private boolean allowMissingTopics;
     private boolean autoCommit = true;
     private int threads = 16;
@@ -75,6 +76,12 @@ public final class ConsumerBuilder {
     /** As {@link #broadcast()}, keeping offsets in a directory that no other consumer uses. */
     public ConsumerBuilder broadcast(Path directory) {
         offsetDirectory = directory;
+        return broadcast();
+    }
+
+    /** As {@link #broadcast()}, without registering as a member of the group. For tools that only inspect a topic. */
+    public ConsumerBuilder unregistered() {
+        registers = false;
         return broadcast();
     }
 
@@ -181,6 +188,7 @@ public final class ConsumerBuilder {
                 all,
                 mode,
                 broadcast,
+                registers,
                 offsetDirectory,
                 start == null ? defaultStart : start,
                 prefetchBytes,

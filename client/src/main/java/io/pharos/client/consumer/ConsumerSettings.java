@@ -19,6 +19,7 @@ record ConsumerSettings(
         SortedMap<String, Subscription> subscriptions,
         Mode mode,
         boolean broadcast,
+        boolean registers,
         @Nullable Path offsetDirectory,
         StartPosition start,
         int prefetchBytes,

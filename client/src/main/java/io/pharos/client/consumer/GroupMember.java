@@ -223,6 +223,9 @@ final class GroupMember {
 
     /** A consumer with manually assigned queues has no subscription, and so joins no group. */
     private void sendHeartbeats() {
+        if (!context.settings.registers()) {
+            return;
+        }
         heartbeats.update(rebalancers.keySet().stream()
                 .flatMap(topic -> context.route(topic).addresses().stream())
                 .collect(Collectors.toSet()));

@@ -59,14 +59,22 @@ final class Offsets {
 
     /** The periodic commit. */
     void commitIfDue(AssignedQueue queue) {
-        boolean due = queue.consumedOffset() != queue.committedOffset
-                || context.nowNanos() - queue.committedNanos >= RECOMMIT_NANOS;
+        boolean due = !isCommitted(queue) || context.nowNanos() - queue.committedNanos >= RECOMMIT_NANOS;
         if (due && context.settings.autoCommit() && !queue.revoked && queue.lastCommit.isDone()) {
-            context.guard.when(commit(queue, queue.consumedOffset()), done -> {}, failure -> {
-                queue.committedOffset = AssignedQueue.UNKNOWN;
-                context.failed("offset commit", failure);
-            });
+            context.guard.when(
+                    commit(queue, queue.consumedOffset()),
+                    done -> {},
+                    failure -> context.failed("offset commit", failure));
         }
+    }
+
+    /** Spares idle queues a request, so that their broker need not be up. */
+    CompletableFuture<?> commitIfChanged(AssignedQueue queue) {
+        return isCommitted(queue) ? queue.lastCommit : commit(queue, queue.consumedOffset());
+    }
+
+    private static boolean isCommitted(AssignedQueue queue) {
+        return queue.consumedOffset() == queue.committedOffset && !queue.lastCommit.isCompletedExceptionally();
     }
 
     /** Commits after the queue's previous commit has ended, so that the two cannot be reordered. */

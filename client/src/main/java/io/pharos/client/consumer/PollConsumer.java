@@ -110,7 +110,7 @@ public final class PollConsumer implements AutoCloseable {
             checkOpen();
             acknowledgePolled();
             return Futures.all(context.queues.values().stream()
-                    .map(queue -> member.offsets.commit(queue, queue.position()))
+                    .map(member.offsets::commitIfChanged)
                     .toList());
         }));
     }

@@ -51,7 +51,7 @@ final class Rebalancer {
         }
         List<String> brokers =
                 route.addresses().stream().filter(heartbeats::isRegistered).toList();
-        if (route.exists() && brokers.isEmpty()) {
+        if (route.exists() && context.settings.registers() && brokers.isEmpty()) {
             return;
         }
         needed = false;

@@ -1,0 +1,139 @@
+package io.pharos.app.internal.messaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.app.internal.cli.Terminal;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.PollConsumer;
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.error.CorruptMessageException;
+import io.pharos.client.message.ReceivedMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pharos consume}. */
+@Command(name = "consume", description = "Prints the messages of a topic, one per line.")
+public final class ConsumeCommand extends MessagingCommand {
+    private static final int MAX_POLL = 500;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
+    private String topic = "";
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description = "Joins this group and commits offsets. Default: reads without a group.")
+    private @Nullable String group;
+
+    @Option(
+            names = "--from",
+            paramLabel = "earliest|latest|TIME",
+            converter = StartPositionConverter.class,
+            description = "Where to start, unless the group has an offset. Default: earliest.")
+    private StartPosition from = StartPosition.EARLIEST;
+
+    @Option(names = "--tag", paramLabel = "TAGS", description = "Only these tags, such as 'paid || shipped'.")
+    private String tags = "*";
+
+    @Option(names = "--count", paramLabel = "N", description = "Exits after N messages. Default: runs until Ctrl-C.")
+    private long count = Long.MAX_VALUE;
+
+    @Option(names = "--idle", paramLabel = "DURATION", description = "Exits when no message arrives for this long.")
+    private @Nullable Duration idle;
+
+    private boolean corrupt;
+
+    private record Printed(
+            String id,
+            String topic,
+            String broker,
+            int queueId,
+            long offset,
+            Instant storeTime,
+            @Nullable String tag,
+            List<String> keys,
+            Map<String, String> properties,
+            String bodyEncoding,
+            String body) {}
+
+    @Override
+    String topic() {
+        return topic;
+    }
+
+    @Override
+    int run(PharosClient client) {
+        if (count < 1) {
+            throw usage("--count must be 1 or more");
+        }
+        PollConsumer consumer = consumer(client, group)
+                .subscribe(topic, tags)
+                .startFrom(from)
+                .manualCommit()
+                .startPolling();
+        long remaining = count;
+        while (remaining > 0) {
+            List<ReceivedMessage> messages =
+                    consumer.poll(idle == null ? Duration.ofHours(1) : idle, (int) Math.min(remaining, MAX_POLL));
+            messages.forEach(this::print);
+            if (commandLine().getOut().checkError()) {
+                return group == null ? DONE : fail("standard output is closed; the last messages were not committed");
+            }
+            // Ctrl-C may come at any time, so each printed batch is committed at once.
+            consumer.commit();
+            if (messages.isEmpty() && idle != null) {
+                break;
+            }
+            remaining -= messages.size();
+        }
+        return corrupt ? FAILED : DONE;
+    }
+
+    private void print(ReceivedMessage message) {
+        byte[] body;
+        try {
+            body = message.body();
+        } catch (CorruptMessageException failure) {
+            corrupt = true;
+            output().notice(String.valueOf(failure.getMessage()));
+            return;
+        }
+        String text = new String(body, UTF_8);
+        boolean isText = Arrays.equals(text.getBytes(UTF_8), body);
+        String encoded = isText ? text : Base64.getEncoder().encodeToString(body);
+        if (output().isJson()) {
+            output().json(new Printed(
+                    message.messageId(),
+                    message.topic(),
+                    message.queue().brokerName(),
+                    message.queue().queueId(),
+                    message.queueOffset(),
+                    message.storeTime(),
+                    message.tag().orElse(null),
+                    message.keys(),
+                    message.properties(),
+                    isText ? "utf-8" : "base64",
+                    encoded));
+        } else {
+            // A pipe may end at a terminal too. Tabs are harmless there, and common in data.
+            commandLine()
+                    .getOut()
+                    .println(
+                            isText
+                                    ? Stream.of(text.split("\t", -1))
+                                            .map(Terminal::safeJson)
+                                            .collect(Collectors.joining("\t"))
+                                    : "base64:" + encoded);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.pharos.app.internal.messaging;
+
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.client.ClientBuilder;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.producer.ProducerBuilder;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A command that sends to or receives from one topic. */
+abstract class MessagingCommand extends ClientCommand {
+    abstract String topic();
+
+    abstract int run(PharosClient client) throws IOException, InterruptedException;
+
+    @Override
+    protected final int run() throws IOException, InterruptedException {
+        try (PharosClient client = connect()) {
+            return run(client);
+        } catch (InvalidArgumentException invalid) {
+            throw usage(String.valueOf(invalid.getMessage()));
+        } catch (PharosException failure) {
+            if (failure instanceof TopicNotFoundException) {
+                // Fails with a suggestion of the nearest name.
+                new TopicAdmin(admin()).requireExists(topic());
+            }
+            return fail(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** Allows for a second attempt after a request has timed out. */
+    final ProducerBuilder producer(PharosClient client) {
+        return client.producer()
+                .group("pharos-cli")
+                .sendTimeout(connection().timeout().multipliedBy(2));
+    }
+
+    /** Without a group, a consumer that stores no offsets. */
+    final ConsumerBuilder consumer(PharosClient client, @Nullable String group) {
+        return group == null ? client.consumer("TOOLS_CONSUMER").unregistered() : client.consumer(group);
+    }
+
+    private PharosClient connect() {
+        AdminConfig config = connection();
+        ClientBuilder builder = PharosClient.builder(String.join(";", config.nameServers()))
+                .name("pharos-cli")
+                .requestTimeout(config.timeout());
+        if (config.tls() != null) {
+            builder.tls(config.tls());
+        }
+        if (config.credential() != null) {
+            builder.credentials(config.credential());
+        }
+        return builder.connect();
+    }
+}

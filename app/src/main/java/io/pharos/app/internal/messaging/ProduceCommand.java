@@ -1,0 +1,145 @@
+package io.pharos.app.internal.messaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.client.PharosClient;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.SendReceipt;
+import io.pharos.client.producer.Producer;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pharos produce}. */
+@Command(name = "produce", description = "Sends a message, or one for each line of standard input.")
+public final class ProduceCommand extends MessagingCommand {
+    private static final int MAX_BODY_BYTES = 4 << 20;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Created if it is missing and the brokers allow it.")
+    private String topic = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Default: each non-empty input line.")
+    private @Nullable String body;
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "Tag that consumers can filter by.")
+    private @Nullable String tag;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Key for lookups. It also selects the queue.")
+    private @Nullable String key;
+
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Application property. Repeatable.")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--delay",
+            paramLabel = "DELAY",
+            description = "One of the brokers' delays, such as 10s, or its level number.")
+    private @Nullable String delay;
+
+    @Option(names = "--unordered", description = "Spreads lines over all queues. Default: one queue, in order.")
+    private boolean unordered;
+
+    private final String runKey = Integer.toString(ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
+    private final AtomicLong sent = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private int delayLevel;
+
+    @Override
+    String topic() {
+        return topic;
+    }
+
+    @Override
+    int run(PharosClient client) {
+        // Checks the options before any input is read.
+        message(new byte[1]);
+        delayLevel = delay == null ? 0 : DelayOption.level(delay, admin());
+        Producer producer = producer(client).maxMessageBytes(MAX_BODY_BYTES).start();
+        if (body == null) {
+            return sendLines(producer);
+        }
+        SendReceipt receipt = producer.send(message(body.getBytes(UTF_8)));
+        if (output().isJson()) {
+            output().json(receipt);
+        } else {
+            output().line("sent " + receipt.messageId() + " to " + topic + " on "
+                    + receipt.queue().brokerName() + ", queue "
+                    + receipt.queue().queueId() + (delayLevel > 0 ? ", delayed" : ", offset " + receipt.queueOffset()));
+        }
+        return DONE;
+    }
+
+    private int sendLines(Producer producer) {
+        if (environment().inputIsTerminal()) {
+            output().notice("type one message per line; Ctrl-D ends");
+        }
+        LineReader lines = new LineReader(environment().in(), MAX_BODY_BYTES);
+        long count = 0;
+        long empty = 0;
+        try {
+            for (byte[] line = lines.next(); line != null && failed.get() == 0; line = lines.next()) {
+                count++;
+                if (line.length == 0) {
+                    empty++;
+                } else {
+                    sendLine(producer, line, count);
+                }
+            }
+        } catch (IOException unreadable) {
+            lineFailed(count + 1, unreadable);
+        }
+        producer.flush();
+        if (empty > 0) {
+            output().notice("skipped " + empty + " empty lines: brokers reject empty bodies");
+        }
+        output().line("sent " + sent + (sent.get() == 1 ? " message to " : " messages to ") + topic);
+        return failed.get() == 0 ? DONE : fail(failed + " failed; no input after line " + count + " was sent");
+    }
+
+    private void sendLine(Producer producer, byte[] line, long number) {
+        if (sent.get() == 0) {
+            // A wrong topic or address fails once, not for each buffered line.
+            lineSent(producer.send(message(line)));
+            return;
+        }
+        CompletableFuture<SendReceipt> unused = producer.sendAsync(message(line))
+                .whenComplete((receipt, failure) -> {
+                    if (failure == null) {
+                        lineSent(receipt);
+                    } else {
+                        lineFailed(number, failure);
+                    }
+                });
+    }
+
+    private void lineSent(SendReceipt receipt) {
+        sent.incrementAndGet();
+        if (output().isJson()) {
+            output().json(receipt);
+        }
+    }
+
+    private void lineFailed(long number, Throwable failure) {
+        failed.incrementAndGet();
+        output().notice("line " + number + ": " + failure.getMessage());
+    }
+
+    private Message message(byte[] bytes) {
+        Message message = Message.of(topic, bytes).withDelayLevel(delayLevel);
+        message = tag == null ? message : message.withTag(tag);
+        message = key == null ? message : message.withKeys(key);
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            message = message.withProperty(property.getKey(), property.getValue());
+        }
+        return unordered || (body != null && key == null)
+                ? message
+                : message.withOrderingKey(key == null ? runKey : key);
+    }
+}

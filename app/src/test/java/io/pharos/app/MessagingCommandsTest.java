@@ -1,0 +1,68 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullUnmarked
+class MessagingCommandsTest {
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 1);
+        cluster.startBroker("a");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void linesArriveInOrderAndAGroupResumesAfterWhatItPrinted() {
+        TestCluster.Result produced = cluster.runOnTerminal("produce Lines", "1\r\n2\n\n3\t三\n\033[2J");
+        assertThat(produced.out()).contains("sent 4 messages");
+        assertThat(produced.err()).contains("skipped 1 empty");
+
+        assertThat(cluster.ok("consume Lines --group g --count 2")).isEqualTo("1\n2\n");
+        assertThat(cluster.ok("consume Lines --group g --count 2")).isEqualTo("3\t三\n\\u001B[2J\n");
+        assertThat(cluster.ok("consume Lines --count 1")).isEqualTo("1\n");
+        assertThat(cluster.ok("consume Lines --from 1h --count 1")).isEqualTo("1\n");
+        assertThat(cluster.ok("consume Lines --from latest --idle 100ms")).isEmpty();
+    }
+
+    @Test
+    void optionsReachTheMessage() {
+        cluster.ok("produce Options other");
+        assertThat(cluster.ok("produce Options late --tag t --key k --property a=b --delay 1s"))
+                .contains("delayed");
+        assertThat(cluster.ok("consume Options --tag t --count 1 -o json"))
+                .contains("\"tag\":\"t\",\"keys\":[\"k\"],\"properties\":{\"a\":\"b\"}", "\"body\":\"late\"");
+    }
+
+    @Test
+    void badInputNamesTheRemedy() {
+        cluster.ok("topic create Orders");
+        assertThat(cluster.fails("consume Ordres")).contains("Orders");
+        assertThat(cluster.expect(2, "produce a.b x").err()).contains("may only have");
+        assertThat(cluster.expect(2, "produce Orders x --delay 7s").err()).contains("1s, 5s, 10s");
+        assertThat(cluster.expect(2, "perf produce --topic Orders --size 0").err())
+                .contains("--size");
+    }
+
+    @Test
+    void perfReportsRateFailuresAndPercentiles() {
+        for (String verb : List.of("produce", "consume")) {
+            assertThat(cluster.ok("perf " + verb + " --topic Load --seconds 2 --rate 20 --output json"))
+                    .containsPattern("\"messages\":([1-9]|[1-3]\\d|40),")
+                    .contains("\"failed\":0", "\"messagesPerSecond\":", "\"p99\":");
+        }
+    }
+}
