@@ -21,6 +21,7 @@
     <module>nameserver</module>
     <module>broker</module>
     <module>client</module>
+    <module>examples</module>
     <module>admin</module>
     <module>app</module>
     <module>interop/peers/rocketmq-4.9.7</module>
@@ -52,6 +53,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <logback.version>1.6.6</logback.version>
     <!-- 9.12 is the last for Java 17. -->
     <lucene.version>9.12.3</lucene.version>
@@ -188,6 +190,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

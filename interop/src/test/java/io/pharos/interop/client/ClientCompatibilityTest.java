@@ -1,0 +1,230 @@
+package io.pharos.interop.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PushConsumer;
+import io.pharos.client.error.TopicNotFoundException;
+import io.pharos.client.message.Compression;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.SendReceipt;
+import io.pharos.client.producer.Producer;
+import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
+import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.Receiver;
+import io.pharos.interop.peer.Release;
+import io.pharos.interop.peer.Sender;
+import io.pharos.protocol.broker.MessageQueue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The Pharos client with Apache's clients and tools, on each kind of broker. Apache's brokers use Apache's name server. */
+@ParameterizedClass
+@EnumSource(Broker.Kind.class)
+class ClientCompatibilityTest {
+    private static Lab lab;
+    private static String nameServer;
+    private static MqAdmin admin;
+    private static Sender apacheProducer;
+    private static Receiver apacheConsumers;
+
+    @Parameter
+    Broker.Kind kind;
+
+    private PharosClient client;
+    private Producer producer;
+    private final Collection<String> seen = new ConcurrentLinkedQueue<>();
+
+    @BeforeParameterizedClassInvocation
+    static void start(Broker.Kind kind) {
+        lab = new Lab(ClientCompatibilityTest.class);
+        NameServer server = lab.nameServer(kind == Broker.Kind.PHAROS ? NameServer.Kind.PHAROS : NameServer.Kind.STOCK);
+        nameServer = server.address();
+        Broker broker = lab.broker(BrokerSpec.master("a", nameServer)
+                .as(kind)
+                .with("autoCreateTopicEnable", "true")
+                .with("maxMessageSize", "100000"));
+        Release release = kind == Broker.Kind.OLD_STOCK ? Release.V4_9_7 : Release.V5_5_0;
+        admin = lab.mqAdmin(release);
+        apacheProducer = lab.sender(release, nameServer, "writers");
+        apacheConsumers = lab.receiver(release, nameServer);
+        broker.awaitRegistered(server);
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() {
+        lab.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        client = PharosClient.builder(nameServer)
+                .requestTimeout(Duration.ofSeconds(20))
+                .connect();
+        producer = client.producer().sendTimeout(Duration.ofMinutes(1)).start();
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    private String topic(String name, int queues) {
+        admin.topic(nameServer, name, queues);
+        await().ignoreException(TopicNotFoundException.class)
+                .until(() -> client.queues(name).size() == queues);
+        return name;
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private static List<String> consumedBy(String name) {
+        return apacheConsumers.consumed(name).stream()
+                .map(Receiver.Consumed::body)
+                .toList();
+    }
+
+    @Test
+    void apacheReadsBatchedAndCompressedMessagesWhereTheReceiptsSay() {
+        String topic = topic("ToApache", 4);
+        Map<String, CompletableFuture<SendReceipt>> sent = new HashMap<>();
+        for (Compression compression : Compression.values()) {
+            Producer compressing = client.producer()
+                    .sendTimeout(Duration.ofMinutes(1))
+                    .compression(compression, 0)
+                    .start();
+            for (String number : numbers(100)) {
+                String body = number + compression.name().repeat(50);
+                sent.put(body, compressing.sendAsync(Message.of(topic, body).withTag("wanted")));
+                compressing.sendOneWay(Message.of(topic, body).withTag("other"));
+            }
+        }
+        apacheConsumers.start("reader", "concurrently", "readers", topic, "tags=wanted");
+
+        await().untilAsserted(() -> assertThat(consumedBy("reader")).hasSameElementsAs(sent.keySet()));
+        for (Receiver.Consumed message : apacheConsumers.consumed("reader")) {
+            SendReceipt receipt = sent.get(message.body()).join();
+            assertThat(message.queueId() + "/" + message.offset())
+                    .isEqualTo(receipt.queue().queueId() + "/" + receipt.queueOffset());
+        }
+    }
+
+    @Test
+    void readsApachesMessagesInOrderAndObeysMqadmin() {
+        String topic = topic("FromApache", 1);
+        apacheProducer.send("ordered", topic, 0, 20);
+        apacheProducer.send("batch", topic, 20, 20);
+        PushConsumer consumer = client.consumer("ordered")
+                .subscribe(topic, "even || odd")
+                .listenInOrder(message -> seen.add(message.text()));
+        await().untilAsserted(() -> assertThat(seen).containsExactlyElementsOf(numbers(40)));
+
+        assertThat(admin.run(nameServer, "consumerStatus", "-g", "ordered", "-i", consumer.clientId())
+                        .out())
+                .contains(topic, "commitOffset=40");
+        await().until(() ->
+                admin.run(nameServer, "consumerProgress", "-g", "ordered").out().contains("Diff Total: 0"));
+        seen.clear();
+        admin.run(nameServer, "resetOffsetByTime", "-g", "ordered", "-t", topic, "-s", "1");
+        // Apache RocketMQ 5 reports the reset when the long poll ends.
+        apacheProducer.send("sync", topic, 40, 1);
+        await().untilAsserted(() -> assertThat(seen).containsSubsequence(numbers(41)));
+    }
+
+    @Test
+    void createsATopicRetriesAndDeadLetters() {
+        String id = producer.send(Message.of("Created", "x").withDelayLevel(1)).messageId();
+        client.consumer("failing")
+                .subscribe("Created")
+                .allowMissingTopics()
+                .maxRetries(1)
+                .retryDelayLevel(1)
+                .listen(message -> {
+                    seen.add(message.topic() + message.retries() + message.messageId());
+                    throw new IOException("failing on purpose");
+                });
+
+        await().until(() -> admin.run(nameServer, "topicList").out().contains("%DLQ%failing"));
+        assertThat(seen).containsExactly("Created0" + id, "Created1" + id);
+    }
+
+    @Test
+    void oversizeMessageFailsAlone() {
+        String topic = topic("OneBad", 1);
+        List<CompletableFuture<SendReceipt>> sent = IntStream.range(0, 20)
+                .mapToObj(i -> producer.sendAsync(Message.of(topic, new byte[i == 9 ? 200_000 : 1])))
+                .toList();
+        producer.flush();
+        assertThat(sent).filteredOn(CompletableFuture::isCompletedExceptionally).containsExactly(sent.get(9));
+    }
+
+    @Test
+    void mixedGroupLosesNothingWhileMembersComeAndGo() {
+        String topic = topic("Mixed", 8);
+        ConsumerBuilder ours = client.consumer("mixed").subscribe(topic);
+        apacheProducer.stream(topic, 200, 1, 0);
+        PushConsumer first = ours.listen(message -> seen.add(message.text()));
+        apacheConsumers.start("member", "concurrently", "mixed", topic);
+        PushConsumer second = ours.listen(message -> seen.add(message.text()));
+        // Apache's id starts with a digit and sorts first.
+        await().until(() -> queueIds(topic, first, second).equals(List.of(3, 4, 5, 6, 7))
+                && !consumedBy("member").isEmpty());
+        awaitEverythingSentSoFar(topic);
+        first.close();
+        await().until(() -> queueIds(topic, second).size() == 4);
+        awaitEverythingSentSoFar(topic);
+        apacheConsumers.stop("member");
+        await().until(() -> queueIds(topic, second).size() == 8);
+        apacheProducer.halt();
+        awaitEverythingSentSoFar(topic);
+    }
+
+    private static List<Integer> queueIds(String topic, PushConsumer... members) {
+        return Stream.of(members)
+                .flatMap(member -> member.assignment().stream())
+                .filter(queue -> queue.topic().equals(topic))
+                .map(MessageQueue::queueId)
+                .sorted()
+                .toList();
+    }
+
+    private void awaitEverythingSentSoFar(String topic) {
+
+        Set<String> missing = apacheProducer.sent().stream()
+                .filter(sent -> sent.ok() && sent.topic().equals(topic))
+                .map(Sender.Sent::body)
+                .collect(Collectors.toCollection(HashSet::new));
+        assertThat(missing).isNotEmpty();
+        await().untilAsserted(() -> {
+            seen.forEach(missing::remove);
+            consumedBy("member").forEach(missing::remove);
+            assertThat(missing).isEmpty();
+        });
+    }
+}
