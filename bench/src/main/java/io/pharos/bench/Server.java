@@ -265,7 +265,7 @@ final class Server implements AutoCloseable {
         command("sync", "-f", plan.home.toString());
     }
 
-    private static void command(String... words) throws IOException {
+    static void command(String... words) throws IOException {
         try {
             int exit = new ProcessBuilder(words).start().waitFor();
             if (exit != 0) {
@@ -287,7 +287,11 @@ final class Server implements AutoCloseable {
     @Override
     public void close() throws IOException {
         kill();
-        try (Stream<Path> files = Files.walk(plan.home)) {
+        deleteTree(plan.home);
+    }
+
+    static void deleteTree(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
