@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>
-      <artifactId>pharos-remoting</artifactId>
+      <artifactId>pharos-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>

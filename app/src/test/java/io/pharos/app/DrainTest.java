@@ -1,6 +1,7 @@
 package io.pharos.app;
 
 import static io.pharos.app.TestCluster.send;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -113,7 +114,8 @@ class DrainTest {
     void findsConsumersThatHaveNoOffsetOnTheBroker() throws Exception {
         cluster.ok("topic create unread");
         cluster.ok("group create elsewhere");
-        replacement().commit("elsewhere", "orders", 0, 0);
+        BrokerClient fresh = replacement();
+        fresh.commit("elsewhere", "orders", 0, 0);
         cluster.join(old, "joined", "one", "CLUSTERING", Subscription.toTags("orders", "*", 1));
         cluster.join(old, "broadcast", "two", "BROADCASTING", Subscription.toTags("orders", "*", 1));
         send(old, "unread", "one");
@@ -130,6 +132,8 @@ class DrainTest {
         assertThat(cluster.expect(0, "drain old -y --ignore-group elsewhere,joined,broadcast --ignore-topic unread")
                         .err())
                 .contains("ignored: group joined on orders", "1 dead letters stay");
+        cluster.ok("dlq resend billing -y");
+        assertThat(TestCluster.read(fresh, "%RETRY%billing", 0)).hasSize(1);
     }
 
     @Test
@@ -171,13 +175,16 @@ class DrainTest {
         assertThat(settle(drain(true)).handedOver()).isZero();
         List<MessageRecord> moved = TestCluster.read(fresh, DelayLevels.TOPIC, 1);
         assertThat(moved).hasSize(71);
-        for (int i = 0; i < moved.size(); i++) {
-            assertThat(MessageProperties.parse(moved.get(i).properties()))
-                    .containsEntry("UNIQ_KEY", "U" + i)
+        assertThat(moved)
+                .extracting(record -> MessageProperties.get(record.properties(), "UNIQ_KEY"))
+                .containsAll(IntStream.rangeClosed(0, 70).mapToObj(i -> "U" + i).toList());
+        for (MessageRecord record : moved) {
+            boolean retry = UTF_8.decode(record.body()).toString().equals("retry");
+            assertThat(MessageProperties.parse(record.properties()))
                     .containsEntry("TAGS", "paid")
-                    .containsEntry("REAL_TOPIC", i < 70 ? "orders" : "%RETRY%billing");
+                    .containsEntry("REAL_TOPIC", retry ? "%RETRY%billing" : "orders");
+            assertThat(record.reconsumeTimes()).isEqualTo(retry ? 1 : 0);
         }
-        assertThat(moved.get(70).reconsumeTimes()).isEqualTo(1);
     }
 
     @Test

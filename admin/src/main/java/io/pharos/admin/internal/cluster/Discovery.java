@@ -115,6 +115,32 @@ public final class Discovery {
                 .orElse(List.of());
     }
 
+    /** Whether a broker is read-only, by its own permission or in the routes of a name server that responds. */
+    public boolean isWriteStopped(BrokerClient broker) {
+        return !Permissions.canWrite(broker.permission())
+                || !nameServersStopping(broker).isEmpty();
+    }
+
+    /** The responding name servers that list a broker as read-only. */
+    public List<String> nameServersStopping(BrokerClient broker) {
+        return client
+                .gather(
+                        client.nameServers(),
+                        address -> client.read(
+                                        address,
+                                        new GetRouteInfo(ResourceNames.SELF_TEST_TOPIC, true, false, null),
+                                        RouteCodec::decode)
+                                .queues())
+                .value()
+                .entrySet()
+                .stream()
+                .filter(route -> route.getValue().stream()
+                        .anyMatch(queues -> queues.brokerName().equals(broker.name())
+                                && !Permissions.canWrite(queues.permission())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private static List<BrokerRef> writable(TopicRoute route) {
         Set<String> names = route.queues().stream()
                 .filter(queues -> Permissions.canWrite(queues.permission()) && queues.writeQueues() > 0)

@@ -9,7 +9,6 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -64,7 +63,7 @@ public final class Doctor {
                     "start one with 'pharos broker -n ADDRESSES'"));
         }
         Partial<List<FenceAdmin.Fence>> fences = new FenceAdmin(client).list(nameServers);
-        fences.value().forEach(fence -> findings.add(fenced(fence)));
+        fences.value().forEach(fence -> findings.add(fenced(fence, brokers)));
         Partial<Map<String, Set<String>>> contents = client.gather(
                 nameServers,
                 address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
@@ -99,7 +98,7 @@ public final class Doctor {
                 .forEach(failure -> findings.add(unreachable(broker, failure.detail())));
         try {
             disk(broker.name(), broker.runtime(), broker.config()).ifPresent(findings::add);
-            stopWrite(broker, views, fences)
+            stopWrite(broker, fences)
                     .ifPresent(problem -> findings.add(
                             new Finding(Check.STOP_WRITE, broker.name(), problem, undrain(broker.name()))));
             findings.addAll(GroupChecks.examine(broker));
@@ -112,8 +111,7 @@ public final class Doctor {
         return findings;
     }
 
-    private Optional<String> stopWrite(
-            BrokerClient broker, Map<String, ClusterInfo> views, List<FenceAdmin.Fence> fences) {
+    private Optional<String> stopWrite(BrokerClient broker, List<FenceAdmin.Fence> fences) {
         int permission = broker.permission();
         if (!Permissions.canWrite(permission)) {
             return Optional.of("is read-only: brokerPermission=" + permission);
@@ -122,11 +120,7 @@ public final class Doctor {
             return Optional.empty();
         }
         // On Apache RocketMQ's name server a stop-write shows only in the routes.
-        return views.entrySet().stream()
-                .filter(view -> view.getValue().brokers().containsKey(broker.name()))
-                .map(Map.Entry::getKey)
-                .filter(address -> discovery.writableBrokers(address, ResourceNames.SELF_TEST_TOPIC).stream()
-                        .noneMatch(writable -> writable.name().equals(broker.name())))
+        return discovery.nameServersStopping(broker).stream()
                 .findFirst()
                 .map(address -> "is not writable in the routes of " + address);
     }
@@ -178,8 +172,8 @@ public final class Doctor {
         return findings;
     }
 
-    private static Finding fenced(FenceAdmin.Fence fence) {
-        String remedy = fence.topic() == null
+    private static Finding fenced(FenceAdmin.Fence fence, List<BrokerClient> brokers) {
+        String remedy = brokers.stream().anyMatch(broker -> fence.isOn(broker.name(), null))
                 ? undrain(target(fence))
                 : "if the maintenance is over, run 'pharos fence lift " + target(fence) + "'";
         return new Finding(

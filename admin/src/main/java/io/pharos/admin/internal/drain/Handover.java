@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
@@ -39,10 +41,14 @@ final class Handover {
 
     private final BrokerClient source;
     private final Clock clock;
-    private final Map<BrokerClient, DelayLevels> targetLevels = new HashMap<>();
+    private final Map<BrokerClient, DelayLevels> targetLevels = new ConcurrentHashMap<>();
+
+    /** Physical offsets of messages that are copied but not yet released, so that a retry does not copy them again. */
+    private final Set<Long> copied = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong moved = new AtomicLong();
+    private final AtomicLong maxLateMillis = new AtomicLong();
     private boolean markerGroupExists;
-    private long moved;
-    private long maxLateMillis;
 
     Handover(BrokerClient source) {
         this.source = source;
@@ -50,11 +56,11 @@ final class Handover {
     }
 
     long moved() {
-        return moved;
+        return moved.get();
     }
 
     long maxLateSeconds() {
-        return (maxLateMillis + 999) / 1000;
+        return (maxLateMillis.get() + 999) / 1000;
     }
 
     /** Moves messages for one time slice, and returns why some levels are stuck. */
@@ -82,38 +88,53 @@ final class Handover {
         release(runtime, queue, next);
         QueueCursor cursor = queue.cursor(source, next);
         while (cursor.hasNext() && clock.monotonicNanos() - deadlineNanos < 0) {
+            List<MessageRecord> batch = cursor.next();
+            long now = runtime.nowMillis() + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
             try {
-                for (MessageRecord record : cursor.next()) {
-                    long now = runtime.nowMillis() + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
-                    copy(record, queue.remaining(record.storeMillis(), now), routes);
-                    next = record.queueOffset() + 1;
-                }
-                next = cursor.offset();
+                source.client().map(batch.stream().filter(this::needsCopy).toList(), record -> {
+                    Duration delay = copy(record, queue.remaining(record.storeMillis(), now), routes);
+                    // The source's clock is known to within a second.
+                    long storedMillis = runtime.nowMillis()
+                            + 1000
+                            + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
+                    maxLateMillis.accumulateAndGet(
+                            storedMillis
+                                    - record.storeMillis()
+                                    + delay.minus(queue.delay()).toMillis(),
+                            Math::max);
+                    moved.incrementAndGet();
+                    return copied.add(record.physicalOffset());
+                });
             } finally {
-                release(runtime, queue, next);
+                List<MessageRecord> done =
+                        batch.stream().takeWhile(record -> !needsCopy(record)).toList();
+                release(
+                        runtime,
+                        queue,
+                        done.size() == batch.size()
+                                ? cursor.offset()
+                                : batch.get(done.size()).queueOffset());
+                done.forEach(record -> copied.remove(record.physicalOffset()));
             }
         }
     }
 
-    private void copy(MessageRecord record, Duration remaining, RouteSnapshot routes) {
+    private boolean needsCopy(MessageRecord record) {
+        return !copied.contains(record.physicalOffset());
+    }
+
+    /** Returns the delay that the copy was given. */
+    private Duration copy(MessageRecord record, Duration remaining, RouteSnapshot routes) {
         String topic = requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
-        Collections.rotate(candidates, (int) moved);
+        Collections.rotate(candidates, (int) record.queueOffset());
         for (BrokerRef candidate : candidates) {
             BrokerClient target = new BrokerClient(source.client(), candidate);
             DelayLevels levels = targetLevels.computeIfAbsent(target, BrokerClient::delayLevels);
             Optional<Integer> level = shortestLevelCovering(levels, remaining);
             if (level.isPresent()) {
                 Resender.send(target, topic, record, level.get(), record.reconsumeTimes());
-                moved++;
-                // The source's clock is known to within a second.
-                maxLateMillis = Math.max(
-                        maxLateMillis,
-                        levels.delay(level.get())
-                                .minus(remaining)
-                                .plusSeconds(1)
-                                .toMillis());
-                return;
+                return levels.delay(level.get());
             }
         }
         throw AdminException.rejected(

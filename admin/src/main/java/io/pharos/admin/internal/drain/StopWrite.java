@@ -5,7 +5,6 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -36,13 +35,9 @@ public final class StopWrite {
 
     /** The brokers that are read-only, at the broker or on any name server. */
     public static Partial<List<BrokerClient>> stoppedBrokers(AdminClient client) {
-        return new Discovery(client)
-                .query(Scope.ALL, broker -> {
-                    RouteSnapshot routes = RouteSnapshot.read(broker, List.of(ResourceNames.SELF_TEST_TOPIC));
-                    return !Permissions.canWrite(broker.permission())
-                            || routes.openNameServers().size()
-                                    < routes.writable().value().size();
-                })
+        Discovery discovery = new Discovery(client);
+        return discovery
+                .query(Scope.ALL, discovery::isWriteStopped)
                 .map(all -> all.entrySet().stream()
                         .filter(Map.Entry::getValue)
                         .map(Map.Entry::getKey)
@@ -71,10 +66,10 @@ public final class StopWrite {
         // The broker goes first, so that no producer is routed to a broker that rejects it.
         int permission = broker.permission();
         if (Permissions.canWrite(permission)
-                && !RouteSnapshot.read(broker, List.of(ResourceNames.SELF_TEST_TOPIC))
-                        .openNameServers()
-                        .containsAll(apacheNameServers())) {
-            // Only a changed registration restores each topic's own permission there.
+                && new Discovery(client)
+                        .nameServersStopping(broker).stream()
+                                .anyMatch(address -> fences.fencesOf(address).isEmpty())) {
+            // On Apache RocketMQ's name server, only a changed registration restores each topic's own permission.
             stopAtBroker();
         }
         setPermission(permission | Permission.WRITE);
@@ -87,13 +82,6 @@ public final class StopWrite {
             return "fence lifted";
         }));
         return outcomes;
-    }
-
-    private List<String> apacheNameServers() {
-        return client.gather(client.nameServers(), fences::fencesOf).value().entrySet().stream()
-                .filter(entry -> entry.getValue().isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
     /** Compares counts, because the broker may know the same name servers by other addresses. */

@@ -67,15 +67,17 @@ public final class DeadLetters {
         requireGroup(group);
         return discovery.change(
                 discovery.query(Scope.ALL, broker -> cursors(broker, group, false)), (broker, cursors) -> {
-                    long resent = 0;
-                    if (cursors.stream().anyMatch(QueueCursor::hasNext)) {
-                        broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+                    if (cursors.stream().noneMatch(QueueCursor::hasNext)) {
+                        return "0 resent";
                     }
+                    BrokerClient target = targetFor(broker, group);
+                    broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
+                    long resent = 0;
                     for (int queueId = 0; queueId < cursors.size(); queueId++) {
                         QueueCursor cursor = cursors.get(queueId);
                         while (cursor.hasNext()) {
                             for (MessageRecord record : cursor.next()) {
-                                Resender.send(broker, Names.RETRY + group, record, 0, 0);
+                                Resender.send(target, Names.RETRY + group, record, 0, 0);
                                 resent++;
                             }
                             broker.commit(
@@ -95,12 +97,32 @@ public final class DeadLetters {
                 matches.value().entrySet()) {
             if (match.getValue().isPresent()) {
                 Resender.send(
-                        match.getKey(), Names.RETRY + group, match.getValue().get(), 0, 0);
+                        targetFor(match.getKey(), group),
+                        Names.RETRY + group,
+                        match.getValue().get(),
+                        0,
+                        0);
                 return new Outcome(match.getKey().name(), true, "1 resent");
             }
         }
         matches.requireComplete();
         throw AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+    }
+
+    /** The broker that holds the dead letters or, if it is being drained, another broker of the group. */
+    private BrokerClient targetFor(BrokerClient holder, String group) {
+        if (!discovery.isWriteStopped(holder)) {
+            return holder;
+        }
+        return discovery
+                .locate(new Scope(holder.ref().cluster(), List.of()), "group", group, BrokerClient::groups)
+                .value()
+                .keySet()
+                .stream()
+                .filter(other -> !discovery.isWriteStopped(other))
+                .findFirst()
+                .orElseThrow(() -> AdminException.rejected(
+                        "writes are stopped on every broker of group " + group + "; see 'pharos doctor'"));
     }
 
     private static Optional<MessageRecord> find(BrokerClient broker, String group, String id) {

@@ -3,28 +3,26 @@ package io.pharos.admin.internal.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.client.internal.BodyCodec;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.InflaterInputStream;
 
 /**
  * A message for display.
  *
  * @param id the unique key set by the producer, or else the offset id
  * @param offsetId the broker's address and the position in its commit log
- * @param bodyEncoding {@code utf-8}, {@code base64}, or {@code compressed-base64} if it cannot be decompressed here
+ * @param bodyEncoding {@code utf-8}, {@code base64}, or {@code compressed-base64} if it cannot be decompressed
  */
 public record StoredMessage(
         String id,
@@ -40,7 +38,6 @@ public record StoredMessage(
         Map<String, String> properties,
         String bodyEncoding,
         String body) {
-    private static final int MAX_INFLATED_BYTES = 16 << 20;
 
     private record Body(String encoding, String text) {}
 
@@ -73,7 +70,9 @@ public record StoredMessage(
 
     private static Body decode(MessageRecord record) {
         byte[] stored = Json.bytes(record.body());
-        Optional<byte[]> plain = (record.sysFlag() & SysFlag.COMPRESSED) == 0 ? Optional.of(stored) : inflate(stored);
+        Optional<byte[]> plain = (record.sysFlag() & SysFlag.COMPRESSED) == 0
+                ? Optional.of(stored)
+                : decompress(record.sysFlag(), stored);
         if (plain.isEmpty()) {
             return new Body("compressed-base64", Base64.getEncoder().encodeToString(stored));
         }
@@ -86,11 +85,10 @@ public record StoredMessage(
         }
     }
 
-    private static Optional<byte[]> inflate(byte[] compressed) {
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
-            byte[] plain = in.readNBytes(MAX_INFLATED_BYTES);
-            return in.read() < 0 ? Optional.of(plain) : Optional.empty();
-        } catch (IOException notZlib) {
+    private static Optional<byte[]> decompress(int sysFlag, byte[] compressed) {
+        try {
+            return Optional.of(BodyCodec.decompress(sysFlag, compressed));
+        } catch (IOException corruptOrTooLarge) {
             return Optional.empty();
         }
     }
