@@ -1,0 +1,10 @@
+package io.pharos.interop.admin;
+
+import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.Release;
+
+class Apache497AdminTest extends ApacheBrokerCases {
+    Apache497AdminTest() {
+        super(Broker.Kind.OLD_STOCK, Release.V4_9_7);
+    }
+}
