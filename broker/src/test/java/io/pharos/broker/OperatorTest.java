@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.handler.TopicHandlers;
+import io.pharos.broker.send.SendHandlers;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CleanUp;
@@ -15,6 +16,7 @@ import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.TablePage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
@@ -292,6 +294,23 @@ class OperatorTest {
             assertThat(log.of("topic shrunk topic=[T]")).hasSize(1);
         }
         assertThat(BrokerRig.bodies(rig.ask(broker, BrokerRig.pull("T", 0, 0)))).containsExactly("one");
+    }
+
+    @Test
+    void aRefusedOneWaySendIsLogged() throws Exception {
+        Broker broker = rig.broker(folder, "brokerPermission", "4");
+        SendMessage send = MessagingFixture.message("T", "", "lost");
+
+        try (LogLines log = new LogLines(SendHandlers.class.getName());
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
+            socket.getOutputStream()
+                    .write(FrameCodec.encode(
+                            Command.oneWay(send.spec().code(), 1, send.toExt(), send.body()), SerializeType.JSON));
+            Awaitility.await()
+                    .atMost(BrokerRig.PATIENCE)
+                    .untilAsserted(() -> assertThat(log.of("one-way message refused and lost topic=[T]"))
+                            .hasSize(1));
+        }
     }
 
     private static CreateTopic topic(String name, int readQueues, int writeQueues, int permission) {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -28,7 +30,8 @@ import org.apache.rocketmq.common.message.MessageExt;
  * <p>Order {@code start NAME WAY GROUP TOPIC... KEY=VALUE...} starts one; the ways are {@code concurrently}, {@code
  * orderly}, {@code broadcasting}, {@code pull}, and {@code answering}, which sends a reply to each message once order {@code
  * reply NAME} has come, and notes what became of that. Keys: {@code failures} (how often a message fails before it
- * succeeds), {@code delayLevel} of failures, {@code maxReconsumeTimes}, {@code tags}, {@code from} ({@code FIRST} or {@code
+ * succeeds), {@code workMillis} for each ordered message,
+ * {@code delayLevel} of failures, {@code maxReconsumeTimes}, {@code tags}, {@code from} ({@code FIRST} or {@code
  * LAST}), {@code shortHeartbeatMillis} (the period of heartbeats of the second version, which only 5.x knows). Order {@code stop NAME} shuts one down.
  */
 public final class ReceiverAgent {
@@ -138,6 +141,7 @@ public final class ReceiverAgent {
         } else if (wish.way().equals("orderly")) {
             MessageListenerOrderly listener = (messages, context) -> {
                 context.setSuspendCurrentQueueTimeMillis(100);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(wish.number("workMillis", 0)));
                 return note(ledger, messages, failures)
                         ? ConsumeOrderlyStatus.SUCCESS
                         : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;

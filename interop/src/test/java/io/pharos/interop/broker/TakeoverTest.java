@@ -16,6 +16,7 @@ import io.pharos.interop.peer.Sender;
 import io.pharos.testkit.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
@@ -167,6 +169,43 @@ class TakeoverTest {
         victim.close();
         survivor.close();
         sender.close();
+    }
+
+    @Test
+    void anOrderedBacklogIsConsumedOnceThoughItsHolderIsEvicted() {
+        String topic = LAB.mqAdmin().topic(SERVER.address(), "Backlog", 1);
+        int count = 60;
+        try (Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), topic);
+                Receiver victim = LAB.receiver(Release.V5_5_0, SERVER.address());
+                Receiver survivor = LAB.receiver(Release.V5_5_0, SERVER.address())) {
+            victim.start("victim", "orderly", topic, topic, "workMillis=100");
+            survivor.start("survivor", "orderly", topic, topic, "workMillis=100");
+            sender.send("sync", topic, 0, count);
+            await("a holder at work")
+                    .atMost(PATIENCE)
+                    .until(() -> all(victim, survivor).size() >= count / 3);
+            Receiver holder = victim.consumed("victim").size()
+                            > survivor.consumed("survivor").size()
+                    ? victim
+                    : survivor;
+
+            holder.child().freeze();
+            await("longer than consumerLostAfterMillis")
+                    .atMost(PATIENCE)
+                    .pollDelay(Duration.ofSeconds(13))
+                    .until(() -> true);
+            holder.child().thaw();
+
+            await("the backlog")
+                    .atMost(PATIENCE)
+                    .until(() -> distinct(all(victim, survivor)).size() == count);
+            Checks.settle();
+            assertThat(all(victim, survivor).stream()
+                            .sorted(Comparator.comparingLong(Consumed::millis))
+                            .map(Consumed::offset))
+                    .hasSize(count)
+                    .isSorted();
+        }
     }
 
     private static void awaitShared(Receiver victim, Receiver survivor) {
