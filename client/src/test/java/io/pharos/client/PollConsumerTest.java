@@ -9,6 +9,8 @@ import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Command;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,20 @@ class PollConsumerTest extends ClusterFixture {
                 .isInstanceOf(InvalidArgumentException.class);
         consumer.close();
         assertThat(cluster.offset("manual", "Manual")).isEqualTo(3);
+    }
+
+    @Test
+    void bulkPullIsLimitedByBytesAlone() {
+        send(cluster.topic("Bulk", 1), 0, 100);
+        assertThat(pulled(0, 1 << 20)).isEqualTo(32);
+        assertThat(pulled(PullMessage.BULK, 1 << 20)).isEqualTo(100);
+        assertThat(pulled(PullMessage.BULK, 1)).isOne();
+    }
+
+    private static long pulled(int flag, int maxBytes) {
+        Command response = cluster.call(new PullMessage(
+                false, "bulk", "Bulk", 0, 0, 64, PullMessage.SUBSCRIPTION | flag, 0, 0, "*", 0, "TAG", maxBytes));
+        return PullMessage.Answer.from(response.ext()).nextOffset();
     }
 
     @Test

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * written whole is ever given out. The folder is the original's.
  */
 public final class MessageStore implements AutoCloseable {
+    /** As the message count of a read: only the limits on bytes and scanned entries apply. */
+    public static final int NO_COUNT_LIMIT = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(MessageStore.class);
     private static final Duration WRITE_PERIOD = Duration.ofMillis(200);
     private static final Duration LOOK_PERIOD = Duration.ofSeconds(1);

@@ -113,7 +113,9 @@ final class QueueReader {
             throws IOException {
         long from = found.next();
         int scanned = limits.scannedEntries();
-        long to = Math.min(found.max(), from + (filter == TagFilter.ALL ? Math.min(most, scanned) : scanned));
+        boolean counted = most != MessageStore.NO_COUNT_LIMIT;
+        long to =
+                Math.min(found.max(), from + (counted && filter == TagFilter.ALL ? Math.min(most, scanned) : scanned));
         Entries entries = new Entries((int) (to - from));
         queue.read(from, to, entries);
         int allowed = Math.min(most, limits.memoryMessages());
@@ -131,7 +133,7 @@ final class QueueReader {
                 allowed = Math.min(allowed, limits.diskMessages());
                 bytes = Math.min(bytes, limits.diskBytes());
             }
-            boolean full = found.messages() >= allowed || found.bytes() + entries.size(i) > bytes;
+            boolean full = (counted && found.messages() >= allowed) || found.bytes() + entries.size(i) > bytes;
             if (!first && full) {
                 break;
             }

@@ -443,7 +443,7 @@ public final class Pulling implements ArrivalListener {
         long began = clock.monotonicNanos();
         try {
             String topic = request.topic();
-            int most = Math.max(1, request.maxMessages());
+            int most = request.has(PullMessage.BULK) ? MessageStore.NO_COUNT_LIMIT : Math.max(1, request.maxMessages());
             Found found = mayWait
                     ? store.read(topic, request.queueId(), offset, most, bytes, filter)
                     : store.readFromMemory(topic, request.queueId(), offset, most, bytes, filter);

@@ -47,7 +47,7 @@ final class Fetcher {
             handle(
                     queue,
                     "pull",
-                    pull(queue, MAX_PULL_MESSAGES, Math.min(halfShare, MAX_PULL_BYTES), LONG_POLL),
+                    pull(queue, Math.min(halfShare, MAX_PULL_BYTES), LONG_POLL),
                     result -> pulled(queue, result));
         }
     }
@@ -57,7 +57,7 @@ final class Fetcher {
         if (isIdle(queue)
                 && queue.pullOffset() != AssignedQueue.UNKNOWN
                 && context.nowNanos() - queue.lastPullNanos >= PROBE_NANOS) {
-            handle(queue, "pull", pull(queue, 1, 1, Duration.ZERO), result -> {
+            handle(queue, "pull", pull(queue, 1, Duration.ZERO), result -> {
                 if (result.moved()) {
                     moved(queue, result.offsets());
                 }
@@ -74,17 +74,17 @@ final class Fetcher {
         return !queue.fetching && !queue.revoked && QueueLocks.mayConsume(context, queue);
     }
 
-    private CompletableFuture<PullResult> pull(AssignedQueue queue, int maxMessages, int maxBytes, Duration wait) {
+    private CompletableFuture<PullResult> pull(AssignedQueue queue, int maxBytes, Duration wait) {
         queue.lastPullNanos = context.nowNanos();
         // With the subscription in it, a pull does not depend on an earlier heartbeat.
-        int flags = PullMessage.SUBSCRIPTION | (wait.isZero() ? 0 : PullMessage.SUSPEND);
+        int flags = PullMessage.SUBSCRIPTION | PullMessage.BULK | (wait.isZero() ? 0 : PullMessage.SUSPEND);
         PullMessage request = new PullMessage(
                 false,
                 context.settings.group(),
                 queue.id.topic(),
                 queue.id.queueId(),
                 queue.pullOffset(),
-                maxMessages,
+                MAX_PULL_MESSAGES,
                 flags,
                 0,
                 wait.toMillis(),

@@ -80,6 +80,9 @@ public record PullMessage(
     /** Bit of the flag: it carries its own subscription. */
     public static final int SUBSCRIPTION = 0x4;
 
+    /** Bit of the flag, a Pharos extension: only the byte limits apply to the response, not the message counts. */
+    public static final int BULK = 1 << 30;
+
     private static final int MOST_CHARS = 256 * 1024;
     private static final int MOST_TYPE_CHARS = 64;
 
