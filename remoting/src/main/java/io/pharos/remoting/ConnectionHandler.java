@@ -180,7 +180,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public boolean frame(ByteBuf owner, ByteBuffer frame) throws MalformedFrame {
-        releasePermit();
         ChannelConnection from = opened();
         int size = frame.remaining();
         if (ticket == null && Farewell.is(frame)) {
@@ -193,6 +192,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         framed = true;
         HEARD.lazySet(this, now);
         if (command.isResponse()) {
+releasePermit();
             if (!from.completeCall(command.withOwnBody())) {
                 LOG.debug("answer without a call dropped peer=[{}] opaque=[{}]", from.peer(), command.opaque());
             }
@@ -229,6 +229,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     /** Takes the answer of a request, on any thread. */
     void answered(RequestRun run, Reply reply) {
         waiting.answered(run.weight());
+if (throttle != null) { throttle.addInProgress(-run.weight()); }
         long took = shared.clock().monotonicNanos() - run.startNanos();
         shared.observer().answered(run.code(), reply.code(), run.isOneWay(), took);
         Command answer = run.isOneWay() ? null : Command.response(run.opaque(), reply);
@@ -344,7 +345,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     }
 
     private void begin(RequestRun run) {
-        inFlight++;
+        if (throttle != null) { throttle.addInProgress(run.weight()); throttle.release(); }
+inFlight++;
         if (run.mayWait()) {
             backlog.entered();
         }

@@ -44,7 +44,10 @@ final class InboundThrottle {
         }
     }
 
-    /** Called when the frame is complete or abandoned. */
+    /** See {@link InboundLimiter#addInProgress}. Any thread may call this. */
+void addInProgress(int bytes) { limiter.addInProgress(bytes); }
+
+/** Called when the frame is complete or abandoned. */
     void release() {
         if (permit != null) {
             limiter.release(permit);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxQueuedBytesInAll bytes queued for all peers beyond {@code writeBufferHigh} each, without what is lent from files; a
  *     peer for which more than it leaves to others is queued is closed. By default a sixth of the memory for network buffers, but not less than two frames
  * @param maxPartialBytes bytes of frames that have not arrived in full, or wait because their peer reads no answers, over all
- *     connections. Back-pressure starts at a quarter of it, and a connection that still exceeds it is closed;
+ *     connections. Back-pressure starts at a quarter of it or 24 MiB, and a connection that still exceeds it is closed;
  *     by default a third of the memory for network buffers, which all share,
  *     but not less than two frames and not more than 256 MiB
  * @param maxUnansweredBytes bytes of requests that wait for their answers, over all connections: of those that wait for a

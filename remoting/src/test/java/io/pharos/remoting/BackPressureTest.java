@@ -1,5 +1,6 @@
 package io.pharos.remoting;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +72,25 @@ class BackPressureTest {
         }
     }
 
-    private static Rig rig(ManualClock clock, ManualScheduler scheduler) throws Exception {
+    @Test
+void grantsPermitsInOrderOnceLargeRequestsHaveTheirResponses() {
+    InboundLimiter limiter = new InboundLimiter(new ByteBudget(4L * BODY));
+    List<String> granted = new ArrayList<>();
+    InboundLimiter.Permit first = new InboundLimiter.Permit(BODY, () -> granted.add("first"));
+    limiter.addInProgress(2 * BODY);
+    limiter.request(first);
+    limiter.request(new InboundLimiter.Permit(1, () -> granted.add("second")));
+    assertThat(limiter.isUnderPressure()).isTrue();
+    assertThat(granted).isEmpty();
+
+    limiter.addInProgress(-2 * BODY);
+    assertThat(granted).containsExactly("first");
+
+    limiter.release(first);
+    assertThat(granted).containsExactly("first", "second");
+}
+
+private static Rig rig(ManualClock clock, ManualScheduler scheduler) throws Exception {
         return new Rig(
                 config -> config.maxPartialBytes(4L * BODY)
                         .idle(Duration.ofHours(1))
