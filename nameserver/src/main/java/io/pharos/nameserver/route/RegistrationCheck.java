@@ -5,9 +5,15 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +30,8 @@ final class RegistrationCheck {
      * Checks a registration.
      *
      * @param filterServers null when it says nothing about them
-     * @param news the topics of it that are not held already
      */
-    static void check(RegistrationHeader header, @Nullable List<String> filterServers, Collection<TopicConfig> news) {
+    static void check(RegistrationHeader header, @Nullable List<String> filterServers) {
         BrokerIdentity identity = header.identity();
         String unfit = headerProblem(header);
         for (String filter : filterServers == null ? List.<String>of() : filterServers) {
@@ -35,13 +40,32 @@ final class RegistrationCheck {
         if (unfit != null) {
             throw refused(identity, unfit);
         }
-        for (TopicConfig topic : news) {
+    }
+
+    /**
+     * The registration without its invalid topics, so that one of them does not keep a whole broker out of the routes.
+     *
+     * @param changed its topics that have not been checked before
+     * @param onSkipped receives the reason for each skipped topic
+     */
+    static Registration withoutInvalidTopics(
+            Registration registration, Collection<TopicConfig> changed, Consumer<String> onSkipped) {
+        Set<String> invalid = new HashSet<>();
+        for (TopicConfig topic : changed) {
             String name = Names.registeredTopicProblem(topic.name());
-            String wrong = name != null ? name : queuesProblem(topic.name(), topic.readQueues(), topic.writeQueues());
-            if (wrong != null) {
-                throw refused(identity, wrong);
+            String problem = name != null ? name : queuesProblem(topic.name(), topic.readQueues(), topic.writeQueues());
+            if (problem != null) {
+                invalid.add(topic.name());
+                onSkipped.accept(problem);
             }
         }
+        if (invalid.isEmpty()) {
+            return registration;
+        }
+        Map<String, TopicConfig> valid = new LinkedHashMap<>(registration.topics());
+        valid.values().removeIf(topic -> invalid.contains(topic.name()));
+        return new Registration(
+                registration.dataVersion(), valid, registration.mappings(), registration.filterServers());
     }
 
     /** The same rules for a topic that is announced apart from a registration. */

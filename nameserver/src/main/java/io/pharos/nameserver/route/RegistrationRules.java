@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a registration: refused whole, or applied whole. The writer's alone; reads no clock, does no I/O.
+ * What becomes of a registration: refused whole, or applied without its invalid topics.
+ * The writer's alone; reads no clock, does no I/O.
  *
  * <p>Which registration an event belongs to is decided by the order of connections: an event that came over an older
  * connection than the registration's is late and does nothing, one over the same or a newer connection acts.
@@ -38,12 +39,36 @@ final class RegistrationRules {
             @Nullable KnownBody body,
             Origin origin,
             long nowNanos) {
+        String brokerName = header.identity().brokerName();
+        List<TopicConfig> changed = state.held(brokerName).news(registration);
+        Registration valid = RegistrationCheck.withoutInvalidTopics(registration, changed, problem -> {
+            if (state.log().refusals().allows()) {
+                LOG.warn(
+                        "invalid topic skipped in registration broker=[{}] reason=[{}]",
+                        Quoted.bounded(brokerName),
+                        problem);
+            }
+        });
+        if (valid.topics().size()
+                < registration.topics().size()) { // An incomplete registration is no evidence that a topic was deleted.
+            refused(header.identity(), origin.connectionId());
+            changed = state.held(brokerName).news(valid);
+        }
+        return apply(header, valid, changed, body, origin, nowNanos);
+    }
+
+    private RegistrationResult apply(
+            RegistrationHeader header,
+            Registration registration,
+            List<TopicConfig> news,
+            @Nullable KnownBody body,
+            Origin origin,
+            long nowNanos) {
         BrokerIdentity identity = header.identity();
         Group current = state.view().group(identity.brokerName());
         HeldTopics before = state.held(identity.brokerName());
-        List<TopicConfig> news = before.news(registration);
         try {
-            RegistrationCheck.check(header, registration.filterServers(), news);
+            RegistrationCheck.check(header, registration.filterServers());
             checkOrder(identity, origin);
             checkConflict(identity, registration.dataVersion(), current);
             checkRoom(header, registration, news, origin, nowNanos);

@@ -180,22 +180,14 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
-    void impossibleTopicsRefuseAllOfTheRegistration() {
-        String start = "registration of broker[a] id 0 at a:10911 of cluster[c1] refused: topic";
-        for (int queues : new int[] {-1, (1 << 20) + 1}) {
-            refused(
-                    broker(
-                            "c1",
-                            "a",
-                            0,
-                            "a:10911",
-                            null,
-                            registration(List.of(topic("good", 4, 6, 0), topic("bad", queues, 6, 0)))),
-                    start + "[bad] has " + queues + " read and " + queues
-                            + " write queues; each must be from 0 to 1048576");
-        }
-        for (String name : List.of("a/b", "x".repeat(256), " ")) {
-            refused(broker("c1", "a", 0, "a:10911", null, registration(topics("good", name))), start + " [");
+    void skipsImpossibleTopicsAndRegistersTheRest() {
+        for (var bad :
+                List.of(topic("bad", -1, 6, 0), topic("bad", (1 << 20) + 1, 6, 0), topic("x".repeat(256), 4, 6, 0))) {
+            Reply response = server.ask(
+                    broker("c1", "a", 0, "a:10911", null, registration(List.of(topic("good", 4, 6, 0), bad))));
+
+            assertThat(response.code()).isZero();
+            assertThat(server.routes.topics()).containsExactly("good");
         }
     }
 

@@ -173,9 +173,11 @@ final class BrokerActor {
     }
 
     private void sendUnfit(Collection<TopicConfig> topics, long connection) {
-        List<TopicConfig> unfit = new ArrayList<>(topics);
-        unfit.add(RoutesFixture.topic("no/topic", 4, 6));
-        world.registerUnfit(header(), registration(unfit, Map.of()), connection);
+        Registration valid = registration(topics, Map.of());
+        world.registerUnfit(
+                header(),
+                new Registration(valid.dataVersion(), valid.topics(), Map.of(), List.of("f".repeat(256))),
+                connection);
     }
 
     private Registration registration(Collection<TopicConfig> topics, Map<String, QueueMapping> mapped) {

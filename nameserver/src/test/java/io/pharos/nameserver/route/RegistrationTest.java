@@ -45,8 +45,11 @@ class RegistrationTest {
         server.register(a, topics(1, "orders"), 1);
         for (int minute = 0; minute < 5; minute++) {
             server.pass(Duration.ofMinutes(1));
-            assertThatThrownBy(() -> server.register(a, topics(2, "no/topic"), 1))
-                    .hasMessageContaining("no/topic");
+            assertThatThrownBy(() -> server.register(
+                            a,
+                            new Registration(new DataVersion(0, 2, 2), Map.of(), Map.of(), List.of("f".repeat(256))),
+                            1))
+                    .hasMessageContaining("filter server");
         }
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
     }
@@ -193,12 +196,10 @@ class RegistrationTest {
     }
 
     @Test
-    void oneWrongTopicRefusesAllOfIt() {
-        Registration wrong = with(topics(1, "orders"), topic("  ", 4, 6));
+    void skipsOnlyTheInvalidTopics() {
+        server.register(a, with(topics(1, "orders", "  ", "no/topic"), topic("negative", -1, 6)), 1);
 
-        assertThatThrownBy(() -> server.register(a, wrong, 1)).hasMessageContaining("must not be blank");
-        assertThat(server.routes.groups()).isEmpty();
-        assertThat(server.routes.topics()).isEmpty();
+        assertThat(server.routes.topics()).containsExactly("orders");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.pharos.nameserver.route.RoutesFixture.master;
 import static io.pharos.nameserver.route.RoutesFixture.topics;
 import static io.pharos.nameserver.route.RoutesFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.protocol.route.Registration;
 import org.junit.jupiter.api.Test;
@@ -154,12 +153,12 @@ class RemovalRuleTest {
     }
 
     @Test
-    void pieceRefusedForItsTopicsLeavesNoFalseEvidence() {
+    void pieceWithAnInvalidTopicLeavesNoFalseEvidence() {
         server.register(a, topics(1, "t1", "t2"), 1);
         for (int round = 2; round < 5; round++) {
             server.register(a, whole(a, round, "t1"), 2);
             Registration unfit = topics(round, "t2", "no/topic");
-            assertThatThrownBy(() -> server.register(a, unfit, 2)).hasMessageContaining("no/topic");
+            server.register(a, unfit, 2);
 
             assertThat(server.knows("t2")).isTrue();
         }

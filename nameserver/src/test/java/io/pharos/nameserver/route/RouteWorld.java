@@ -108,7 +108,7 @@ final class RouteWorld implements RouteEffects {
         }
     }
 
-    /** A body arrives that no registration may have: it is refused by its topics. */
+    /** A body arrives that no registration may have: it is refused by its content. */
     void registerUnfit(RegistrationHeader header, Registration unfit, long connection) {
         try {
             get(routes.register(header, unfit, null, new Origin(connection, () -> isOpen(connection))));
