@@ -23,6 +23,7 @@ import io.pharos.server.RemotingSetup;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,11 @@ public final class Broker implements AutoCloseable {
         LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         permission = new ServicePermission(settings.live().brokerPermission(), clock);
         routePermission = new RoutePermission(
-                permission::announced, () -> files.store().refusal().isPresent());
+                permission::announced,
+                () -> files.store()
+                        .refusal()
+                        .filter(refusal -> refusal.reason() != StoreRefused.Reason.CLOSED)
+                        .isPresent());
         clients = ClientSetup.of(config, files, clock, threads.timer(), threads.keeping(), this::onceCaughtUp);
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
         clients.clients().expect(members.load());

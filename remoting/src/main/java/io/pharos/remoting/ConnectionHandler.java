@@ -192,7 +192,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         framed = true;
         HEARD.lazySet(this, now);
         if (command.isResponse()) {
-releasePermit();
+            releasePermit();
             if (!from.completeCall(command.withOwnBody())) {
                 LOG.debug("answer without a call dropped peer=[{}] opaque=[{}]", from.peer(), command.opaque());
             }
@@ -229,7 +229,9 @@ releasePermit();
     /** Takes the answer of a request, on any thread. */
     void answered(RequestRun run, Reply reply) {
         waiting.answered(run.weight());
-if (throttle != null) { throttle.addInProgress(-run.weight()); }
+        if (throttle != null) {
+            throttle.addInProgress(-run.weight());
+        }
         long took = shared.clock().monotonicNanos() - run.startNanos();
         shared.observer().answered(run.code(), reply.code(), run.isOneWay(), took);
         Command answer = run.isOneWay() ? null : Command.response(run.opaque(), reply);
@@ -345,8 +347,11 @@ if (throttle != null) { throttle.addInProgress(-run.weight()); }
     }
 
     private void begin(RequestRun run) {
-        if (throttle != null) { throttle.addInProgress(run.weight()); throttle.release(); }
-inFlight++;
+        if (throttle != null) {
+            throttle.addInProgress(run.weight());
+            throttle.release();
+        }
+        inFlight++;
         if (run.mayWait()) {
             backlog.entered();
         }

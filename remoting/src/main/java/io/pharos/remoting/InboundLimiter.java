@@ -12,15 +12,15 @@ import java.util.Set;
  */
 final class InboundLimiter {
     /** Keeps the requests in progress below the 64 MiB of unflushed data at which a broker rejects sends. */
-private static final long MAX_THRESHOLD = 24L << 20;
+    private static final long MAX_THRESHOLD = 24L << 20;
 
-private static final int LARGE_REQUEST_BYTES = 256 * 1024;
+    private static final int LARGE_REQUEST_BYTES = 256 * 1024;
 
-private final ByteBudget partialFrames;
+    private final ByteBudget partialFrames;
     private final long threshold;
     private final Set<Permit> queue = new LinkedHashSet<>();
     private long grantedBytes;
-private volatile long inProgressBytes;
+    private volatile long inProgressBytes;
 
     InboundLimiter(ByteBudget partialFrames) {
         this.partialFrames = partialFrames;
@@ -40,14 +40,18 @@ private volatile long inProgressBytes;
     }
 
     boolean isUnderPressure() {
-        return partialFrames.used() + inProgressBytes > threshold; }
-
-/** Counts a request when it starts, and with the negated size when it has its response. */
-void addInProgress(int bytes) {
-    if (Math.abs(bytes) >= LARGE_REQUEST_BYTES) {
-        synchronized (this) { inProgressBytes += bytes; grant(); }
+        return partialFrames.used() + inProgressBytes > threshold;
     }
-}
+
+    /** Counts a request when it starts, and with the negated size when it has its response. */
+    void addInProgress(int bytes) {
+        if (Math.abs(bytes) >= LARGE_REQUEST_BYTES) {
+            synchronized (this) {
+                inProgressBytes += bytes;
+                grant();
+            }
+        }
+    }
 
     synchronized boolean hasWaiters() {
         return !queue.isEmpty();
@@ -70,7 +74,7 @@ void addInProgress(int bytes) {
         for (Iterator<Permit> waiting = queue.iterator(); waiting.hasNext(); ) {
             Permit next = waiting.next();
             long used = grantedBytes + inProgressBytes;
-if (used > 0 && used + next.bytes > threshold) {
+            if (used > 0 && used + next.bytes > threshold) {
                 return;
             }
             waiting.remove();

@@ -45,9 +45,11 @@ final class InboundThrottle {
     }
 
     /** See {@link InboundLimiter#addInProgress}. Any thread may call this. */
-void addInProgress(int bytes) { limiter.addInProgress(bytes); }
+    void addInProgress(int bytes) {
+        limiter.addInProgress(bytes);
+    }
 
-/** Called when the frame is complete or abandoned. */
+    /** Called when the frame is complete or abandoned. */
     void release() {
         if (permit != null) {
             limiter.release(permit);

@@ -1,12 +1,12 @@
 package io.pharos.remoting;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -73,24 +73,24 @@ class BackPressureTest {
     }
 
     @Test
-void grantsPermitsInOrderOnceLargeRequestsHaveTheirResponses() {
-    InboundLimiter limiter = new InboundLimiter(new ByteBudget(4L * BODY));
-    List<String> granted = new ArrayList<>();
-    InboundLimiter.Permit first = new InboundLimiter.Permit(BODY, () -> granted.add("first"));
-    limiter.addInProgress(2 * BODY);
-    limiter.request(first);
-    limiter.request(new InboundLimiter.Permit(1, () -> granted.add("second")));
-    assertThat(limiter.isUnderPressure()).isTrue();
-    assertThat(granted).isEmpty();
+    void grantsPermitsInOrderOnceLargeRequestsHaveTheirResponses() {
+        InboundLimiter limiter = new InboundLimiter(new ByteBudget(4L * BODY));
+        List<String> granted = new ArrayList<>();
+        InboundLimiter.Permit first = new InboundLimiter.Permit(BODY, () -> granted.add("first"));
+        limiter.addInProgress(2 * BODY);
+        limiter.request(first);
+        limiter.request(new InboundLimiter.Permit(1, () -> granted.add("second")));
+        assertThat(limiter.isUnderPressure()).isTrue();
+        assertThat(granted).isEmpty();
 
-    limiter.addInProgress(-2 * BODY);
-    assertThat(granted).containsExactly("first");
+        limiter.addInProgress(-2 * BODY);
+        assertThat(granted).containsExactly("first");
 
-    limiter.release(first);
-    assertThat(granted).containsExactly("first", "second");
-}
+        limiter.release(first);
+        assertThat(granted).containsExactly("first", "second");
+    }
 
-private static Rig rig(ManualClock clock, ManualScheduler scheduler) throws Exception {
+    private static Rig rig(ManualClock clock, ManualScheduler scheduler) throws Exception {
         return new Rig(
                 config -> config.maxPartialBytes(4L * BODY)
                         .idle(Duration.ofHours(1))

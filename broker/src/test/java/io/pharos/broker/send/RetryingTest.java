@@ -242,7 +242,7 @@ class RetryingTest {
     void onlyWhatIsStoredCountsAsSentBack() {
         assertThat(sentToRetryTopic(1, null).code()).isZero();
         assertThat(sentToRetryTopic(17, null).code()).isZero();
-        assertThat(broker.heard).contains("back g %RETRY%g", "dead g %RETRY%g");
+        assertThat(broker.heard).contains("back g T", "dead g T");
         broker.heard.clear();
 
         broker.store.close();
