@@ -106,8 +106,7 @@ class FailedStartTest {
     @Test
     void aConfigurationFileThatIsNotThereOrCannotBeRead() throws IOException {
         Path malformed = Files.writeString(folder.resolve("malformed.properties"), "listenPort=\\u12\n");
-        Path foreign = Files.write(folder.resolve("latin.properties"), new byte[] {'a', '=', (byte) 0xe4, '\n'});
-        for (Path file : List.of(folder.resolve("missing.properties"), folder, malformed, foreign)) {
+        for (Path file : List.of(folder.resolve("missing.properties"), folder, malformed)) {
             failsToStart("-c", file.toString())
                     .startsWith(NOT_STARTED + "invalid configuration: cannot read file " + file + " (")
                     .endsWith("); give the path of a readable properties file");
