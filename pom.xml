@@ -24,6 +24,7 @@
     <module>examples</module>
     <module>admin</module>
     <module>app</module>
+    <module>dist</module>
     <module>interop/peers/rocketmq-4.9.7</module>
     <module>interop/peers/rocketmq-5.5.0</module>
     <module>interop</module>

@@ -1,0 +1,20 @@
+# A name server and a broker for clients on this host. Run in the unpacked archive: docker compose up --build
+# A fixed project name keeps the volume when the directory changes with the version.
+name: pharos
+services:
+  pharos:
+    build: .
+    # Clients connect to brokerIP1: use "pharos" for clients in other containers.
+    # operatorAllow=* lets everyone who reaches the ports administer the servers. Narrow it before you publish them.
+    command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "operatorAllow=*"]
+    hostname: pharos
+    ports:
+      - "127.0.0.1:9876:9876"
+      - "127.0.0.1:10909:10909"
+      - "127.0.0.1:10911:10911"
+    volumes:
+      - data:/var/lib/pharos
+    stop_grace_period: 60s
+    restart: unless-stopped
+volumes:
+  data:

@@ -1,0 +1,116 @@
+package io.pharos.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.dist.Installation.Command;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the commands of the archive's systemd units and container files. */
+class ArchiveTest {
+    private final int nameServerPort = TestPorts.reserve();
+    private final int brokerPort = TestPorts.reserve();
+    private final String nameServerOption = " -n 127.0.0.1:" + nameServerPort;
+    private Installation installation;
+
+    @BeforeEach
+    void unpack(@TempDir Path root) throws Exception {
+        installation = new Installation(root);
+    }
+
+    @AfterEach
+    void stop() {
+        installation.close();
+    }
+
+    @Test
+    void unitsServeAsANonRootUserAndAStopWithPendingDelaysIsASuccess() throws Exception {
+        assertThat(installation.start("id -u").succeed().strip()).isNotEqualTo("0");
+        Command nameServer = startUnit("nameserver", nameServerPort, "");
+        Command broker = startUnit("broker", brokerPort, nameServerOption + " --set brokerIP1=127.0.0.1");
+        await().until(() ->
+                installation.pharos("explain TBW102" + nameServerOption).exitCode() == 0);
+
+        assertRoundTrip();
+        installation
+                .pharos("produce orders later --delay 1h" + nameServerOption)
+                .succeed();
+
+        assertThat(broker.stop()).isEqualTo(4).isIn(successCodes("broker"));
+        assertThat(nameServer.stop()).isIn(successCodes("nameserver"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Dockerfile, CMD", "compose.yaml, command:"})
+    void containerCommandServes(String file, String key) throws Exception {
+        String arrays = installation.value("Dockerfile", "ENTRYPOINT ") + installation.value(file, key);
+        Command server = installation
+                .start(arrays.replaceAll("[\\[\\]\",]", "") + " --port " + nameServerPort + " --broker-port "
+                        + brokerPort)
+                .awaitOutput("Ctrl-C stops.");
+
+        assertRoundTrip();
+
+        assertThat(server.stop()).isEqualTo(143);
+    }
+
+    @Test
+    void classPathHoldsOnlyListedJarsAndDoesNotFollowTheVersionLink() throws Exception {
+        Path jar = installation.file("lib/pharos-app.jar");
+        Files.copy(jar, installation.file("lib/pharos-app-0.0.1.jar"));
+
+        String settings = installation
+                .start("env JAVA_OPT=-XshowSettings:properties /opt/pharos/current/bin/pharos version")
+                .succeed();
+
+        assertThat(settings).contains(jar.toRealPath().toString()).doesNotContain("pharos-app-0.0.1", "/current/");
+    }
+
+    @Test
+    void incompleteInstallationNamesTheMissingJar() throws Exception {
+        String jar = installation.value("lib/classpath", "").split(":", -1)[0];
+        Files.delete(installation.file(jar));
+
+        Command command = installation.pharos("version");
+
+        assertThat(command.exitCode()).isEqualTo(1);
+        assertThat(command.output())
+                .contains(jar + " is missing", "unpack the archive again")
+                .hasLineCount(1);
+    }
+
+    private Command startUnit(String server, int port, String options) throws Exception {
+        installation.configure(server + ".conf");
+        return installation
+                .start(unitValue(server, "ExecStart=") + " --listen 127.0.0.1:" + port + " --set metricsPort=0"
+                        + options)
+                .awaitOutput("boot success");
+    }
+
+    private List<Integer> successCodes(String server) throws Exception {
+        return Stream.of(unitValue(server, "SuccessExitStatus=").split(" ", -1))
+                .map(Integer::valueOf)
+                .toList();
+    }
+
+    private String unitValue(String server, String key) throws Exception {
+        return installation.value("systemd/pharos-" + server + ".service", key);
+    }
+
+    private void assertRoundTrip() throws Exception {
+        String options = " --timeout 1m" + nameServerOption;
+        installation.pharos("produce orders hello" + options).succeed();
+        assertThat(installation.pharos("consume orders --count 1" + options).succeed())
+                .isEqualTo("hello\n");
+    }
+}

@@ -1,0 +1,128 @@
+package io.pharos.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The archive, installed as docs/install.md describes but under a temporary root. Commands never run as root. */
+final class Installation implements AutoCloseable {
+    private static final String NAME = System.getProperty("archive.name");
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Path root;
+    private final Path current;
+    private final Path state;
+    private final List<Process> processes = new ArrayList<>();
+
+    /** A process and the file that holds its standard output and error. */
+    record Command(Process process, Path log) {
+        String output() throws IOException {
+            return Files.readString(log);
+        }
+
+        Command awaitOutput(String text) throws IOException {
+            await(text).atMost(TIMEOUT).until(() -> !process.isAlive() || output().contains(text));
+            assertThat(output()).contains(text);
+            return this;
+        }
+
+        int exitCode() throws InterruptedException {
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as("exited")
+                    .isTrue();
+            return process.exitValue();
+        }
+
+        String succeed() throws IOException, InterruptedException {
+            assertThat(exitCode()).as("%s", output()).isZero();
+            return output();
+        }
+
+        int stop() throws InterruptedException {
+            process.destroy();
+            return exitCode();
+        }
+    }
+
+    Installation(Path root) throws IOException, InterruptedException {
+        this.root = permit(root, "rwxr-xr-x");
+        state = permit(Files.createDirectory(root.resolve("state")), "rwxrwxrwx");
+        Path versions = permit(Files.createDirectory(root.resolve("path with spaces")), "rwxr-xr-x");
+        Path archive = Path.of("target", NAME + ".tar.gz").toAbsolutePath();
+        spawn(List.of("tar", "xzf", archive.toString(), "-C", versions.toString()))
+                .succeed();
+        current = Files.createSymbolicLink(versions.resolve("current"), Path.of(NAME));
+    }
+
+    Path file(String name) {
+        return current.resolve(name);
+    }
+
+    /** The rest of the line that starts with the prefix. */
+    String value(String file, String prefix) throws IOException {
+        return Files.readAllLines(file(file)).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith(prefix))
+                .findFirst()
+                .orElseThrow()
+                .substring(prefix.length());
+    }
+
+    /** Installs a configuration file with every commented key enabled. */
+    void configure(String name) throws IOException {
+        String text = Files.readString(file("conf/" + name)).replaceAll("(?m)^#(?=\\w)", "");
+        permit(Files.writeString(root.resolve(name), relocate(text)), "rw-r--r--");
+    }
+
+    Command pharos(String arguments) throws IOException {
+        return start("/opt/pharos/current/bin/pharos " + arguments);
+    }
+
+    /** Starts a command line whose words are separated by spaces. */
+    Command start(String line) throws IOException {
+        List<String> words = new ArrayList<>();
+        if (Files.getAttribute(root, "unix:uid").equals(0)) {
+            words.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        Stream.of(line.split(" +", -1)).map(this::relocate).forEach(words::add);
+        return spawn(words);
+    }
+
+    private String relocate(String text) {
+        return text.replace("/opt/pharos/current", current.toString())
+                .replace("/etc/pharos", root.toString())
+                .replace("/var/lib/pharos", state.toString());
+    }
+
+    private Command spawn(List<String> words) throws IOException {
+        Path log = root.resolve(processes.size() + ".log");
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .directory(state.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("PHAROS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        Process process = builder.start();
+        processes.add(process);
+        return new Command(process, log);
+    }
+
+    private static Path permit(Path path, String permissions) throws IOException {
+        return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}
