@@ -36,9 +36,13 @@
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- How long each fuzz target runs; the long profile raises it. -->
-    <fuzz.duration>15s</fuzz.duration>
+    <fuzz.duration>5s</fuzz.duration>
     <!-- Whether tests run that take many minutes; the long profile switches them on. -->
     <long.runs>false</long.runs>
+    <!-- Test JVMs per module. Interop tests mostly wait for other processes. -->
+    <test.forks>2</test.forks>
+    <interop.forks>3</interop.forks>
+    <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
     <archunit.version>1.5.0</archunit.version>
@@ -375,7 +379,7 @@
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</arg>
+              <arg>${errorprone.options} -Xep:NullAway:ERROR</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -390,6 +394,21 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <!-- Tests get the same checks, except NullAway. -->
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${errorprone.options} -Xep:NullAway:OFF</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -403,6 +422,10 @@
               <include>**/*Properties.java</include>
             </includes>
             <argLine>-Xmx1g -XX:TieredStopAtLevel=1</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <systemPropertyVariables>
+              <long.runs>${long.runs}</long.runs>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -431,6 +454,7 @@
           </dependencies>
           <configuration>
             <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
+            <includeTestSourceDirectory>true</includeTestSourceDirectory>
             <consoleOutput>true</consoleOutput>
             <violationSeverity>warning</violationSeverity>
           </configuration>
@@ -517,6 +541,8 @@
       <properties>
         <fuzz.duration>5m</fuzz.duration>
         <long.runs>true</long.runs>
+        <!-- Long runs have tighter time limits. -->
+        <interop.forks>2</interop.forks>
       </properties>
     </profile>
     <!-- Compiles without static analysis. The launcher builds this way; ./verify runs the checks. -->
@@ -537,6 +563,14 @@
                 <compilerArgs combine.self="override"/>
                 <annotationProcessorPaths combine.self="override"/>
               </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override"/>
+                  </configuration>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>

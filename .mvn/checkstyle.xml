@@ -4,6 +4,10 @@
 <!-- Size and documentation limits only: layout belongs to the formatter, bug patterns to Error Prone. -->
 <module name="Checker">
   <property name="severity" value="error"/>
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="[\\/]src[\\/]test[\\/]"/>
+    <property name="checks" value="FileLength|MethodLength"/>
+  </module>
   <module name="FileLength">
     <property name="max" value="600"/>
   </module>

@@ -98,12 +98,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- These tests mostly wait for processes. The order is that of names, so that the small ones of codec come last. -->
-          <forkCount>2</forkCount>
+          <forkCount>${interop.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <runOrder>alphabetical</runOrder>
-          <systemPropertyVariables>
-            <long.runs>${long.runs}</long.runs>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -48,6 +48,7 @@
               <includes>
                 <include>**/FrameFuzz.java</include>
               </includes>
+              <forkCount>1</forkCount>
               <reportNameSuffix>fuzz</reportNameSuffix>
               <environmentVariables>
                 <JAZZER_FUZZ>1</JAZZER_FUZZ>
@@ -65,6 +66,7 @@
               <includes>
                 <include>**/RegistrationFuzz.java</include>
               </includes>
+              <forkCount>1</forkCount>
               <reportNameSuffix>fuzz-registrations</reportNameSuffix>
               <environmentVariables>
                 <JAZZER_FUZZ>1</JAZZER_FUZZ>
