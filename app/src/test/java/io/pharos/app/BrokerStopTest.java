@@ -8,6 +8,7 @@ import io.pharos.broker.Broker;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ class BrokerStopTest {
 
     @Test
     void theExitCodeAndALineSayWhatIsLeftBehind() throws Exception {
-        String address = "127.0.0.1:" + ServerProcess.freePort();
+        String address = "127.0.0.1:" + TestPorts.reserve();
         try (ServerProcess broker = ServerProcess.broker(address, folder)) {
             broker.untilReady();
             assertThat(broker.stop()).isEqualTo(ServerProcess.ENDED_BY_SIGTERM);

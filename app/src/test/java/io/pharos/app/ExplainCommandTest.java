@@ -20,11 +20,10 @@ import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.remoting.RemotingServerConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,10 +182,7 @@ class ExplainCommandTest {
 
     @Test
     void nobodyThereIsSaidWithTheAddress() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = TestPorts.reserve();
         Outcome outcome = explainAt("127.0.0.1:" + port, "orders");
         assertThat(outcome.code()).isEqualTo(2);
         assertThat(outcome.out()).isEmpty();

@@ -2,6 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,7 +40,7 @@ class FailedStartTest {
 
     @Test
     void aPortInUse() throws IOException {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + other.getLocalPort();
 
             failsToStart("--listen", address, "--set", "metricsPort=0")
@@ -50,7 +51,7 @@ class FailedStartTest {
 
     @Test
     void aMetricsPortInUse() throws IOException {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             int port = other.getLocalPort();
 
             failsToStart("--set", "metricsPort=" + port)
@@ -252,7 +253,7 @@ class FailedStartTest {
     @Test
     void aFailedStartLeavesNoThreadAndNoLock() throws Exception {
         Path data = folder.resolve("data");
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             for (int i = 0; i < 3; i++) {
                 failsToStart("--listen", "127.0.0.1:" + other.getLocalPort(), "--data", data.toString())
                         .contains("address in use");
@@ -267,7 +268,7 @@ class FailedStartTest {
 
     @Test
     void aFailedStartOfABrokerLeavesNoThread() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             Outcome outcome = run(
                     "broker",
                     "-n",

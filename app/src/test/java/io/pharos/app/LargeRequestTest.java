@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FrameCodec;
 import io.pharos.protocol.frame.SerializeType;
+import io.pharos.testkit.TestPorts;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ class LargeRequestTest {
 
     @Test
     void aBrokerRefusesThemAndGoesOn() throws Exception {
-        int port = ServerProcess.freePort();
+        int port = TestPorts.reserve();
         try (ServerProcess broker = ServerProcess.broker("127.0.0.1:" + port, folder)) {
             broker.untilReady();
 

@@ -32,12 +32,12 @@ import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
+import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class TestCluster implements AutoCloseable {
                 "brokerIP1",
                 "127.0.0.1",
                 "listenPort",
-                Integer.toString(freePort()),
+                Integer.toString(TestPorts.reserve()),
                 "metricsPort",
                 "-1",
                 "brokerName",
@@ -237,7 +237,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Registers a broker at an address where nothing listens. */
     void registerUnreachableBroker(String name) throws IOException {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + TestPorts.reserve();
         byte[] body =
                 RegistrationCodec.encodePlain(new Registration(new DataVersion(0, 1, 1), Map.of(), Map.of(), null), 0);
         for (NameServer server : nameServers) {
@@ -264,12 +264,6 @@ final class TestCluster implements AutoCloseable {
                 Clock.system());
         clients.add(client);
         return client;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

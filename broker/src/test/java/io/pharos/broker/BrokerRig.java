@@ -12,8 +12,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ final class BrokerRig implements AutoCloseable {
     static BrokerConfig config(Path folder, String... settings) throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
                 "bindAddress", "127.0.0.1",
-                "listenPort", Integer.toString(freePort()),
+                "listenPort", Integer.toString(TestPorts.reserve()),
                 "metricsPort", "-1",
                 "brokerName", "b",
                 "mappedFileSizeCommitLog", "1048576",
@@ -62,12 +62,6 @@ final class BrokerRig implements AutoCloseable {
             flags.put(settings[i], settings[i + 1]);
         }
         return BrokerConfig.reader().flags(flags).build();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     Command ask(Broker broker, Request request) throws Exception {

@@ -29,6 +29,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.testkit.LogLines;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -290,7 +291,7 @@ class BrokerTest {
 
     @Test
     void aPortThatIsInUseEndsTheStartAndFreesTheFolder() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(other.getLocalPort());
             assertThatThrownBy(() -> rig.broker(folder, "listenPort", port))
                     .isInstanceOf(IOException.class)
@@ -366,7 +367,7 @@ class BrokerTest {
 
     @Test
     void aBrokerIsReadyWhenClientsFindIt() throws Exception {
-        String port = Integer.toString(BrokerRig.freePort());
+        String port = Integer.toString(TestPorts.reserve());
         Broker broker = rig.broker(folder.resolve("broker"), "metricsPort", "0", "namesrvAddr", "127.0.0.1:" + port);
         HttpResponse<String> lost = get(broker, "/readyz");
         assertThat(lost.statusCode()).isEqualTo(503);
@@ -386,7 +387,7 @@ class BrokerTest {
 
     @Test
     void aNameOfSeveralNameServersIsLookedUp() throws Exception {
-        String port = Integer.toString(BrokerRig.freePort());
+        String port = Integer.toString(TestPorts.reserve());
         Broker broker = rig.broker(
                 folder, "metricsPort", "0", "namesrvAddr", "localhost:" + port, "fetchNameSrvAddrByDnsLookup", "true");
         await().atMost(BrokerRig.PATIENCE)

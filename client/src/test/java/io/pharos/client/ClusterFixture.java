@@ -14,14 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster for a test class, and a new client for each test. */
-@NullUnmarked
 abstract class ClusterFixture {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
     static LocalCluster cluster;

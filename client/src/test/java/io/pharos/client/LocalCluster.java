@@ -22,10 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.NullUnmarked;
 
 /** A name server and a broker in this JVM. */
-@NullUnmarked
 final class LocalCluster implements AutoCloseable {
     final NameServer nameServer;
     final Broker broker;

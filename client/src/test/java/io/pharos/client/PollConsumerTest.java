@@ -14,10 +14,8 @@ import io.pharos.protocol.frame.Command;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
-@NullUnmarked
 class PollConsumerTest extends ClusterFixture {
     @Test
     void assignsSeeksAndCommitsInBothDirections() {

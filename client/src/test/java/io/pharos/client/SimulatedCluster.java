@@ -26,10 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.NullUnmarked;
 
 /** Routes, brokers and time under a test's control. Single-threaded. */
-@NullUnmarked
 public final class SimulatedCluster implements Routes, Rpc {
     public final ManualClock clock = new ManualClock();
     public final ManualScheduler scheduler = new ManualScheduler(clock);

@@ -10,6 +10,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.server.HttpSetup;
 import io.pharos.server.Vitals;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.testkit.TestPorts;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -113,7 +114,7 @@ class EndpointTest {
 
     @Test
     void aTakenPortEndsTheStartWithTheRemedyAndLeavesNothingBehind() throws Exception {
-        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress());
         String port = Integer.toString(other.getLocalPort());
         try (NameServerRig rig = new NameServerRig(folder, "metricsPort", port)) {
             assertThatThrownBy(rig::start)

@@ -11,8 +11,7 @@ import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.protocol.route.RouteCodec;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ class FellowTest {
 
     @Test
     void aDecisionReachesAFellowThatWasDownAndTheLastOneHoldsEverywhere() throws Exception {
-        int[] ports = freePorts(2);
+        int[] ports = {TestPorts.reserve(), TestPorts.reserve()};
         try (NameServerRig one = rig("one", ports[0], ports);
                 NameServerRig two = rig("two", ports[1], ports)) {
             one.start();
@@ -78,7 +77,7 @@ class FellowTest {
 
     @Test
     void brokersThatOneAloneSeesAreReportedByBoth() throws Exception {
-        int[] ports = freePorts(2);
+        int[] ports = {TestPorts.reserve(), TestPorts.reserve()};
         try (NameServerRig one = rig("one", ports[0], ports);
                 NameServerRig two = rig("two", ports[1], ports)) {
             one.start();
@@ -134,18 +133,5 @@ class FellowTest {
                 .queues()
                 .get(0)
                 .permission();
-    }
-
-    private static int[] freePorts(int count) throws Exception {
-        ServerSocket[] sockets = new ServerSocket[count];
-        int[] ports = new int[count];
-        for (int i = 0; i < count; i++) {
-            sockets[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            ports[i] = sockets[i].getLocalPort();
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 }

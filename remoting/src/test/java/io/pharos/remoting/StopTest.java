@@ -8,11 +8,10 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FrameCodec;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.SerializeType;
+import io.pharos.testkit.TestPorts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +42,7 @@ class StopTest {
 
     @Test
     void aSecondPortIsServedUntilTheStopAndAServerDoesWithoutWhereItIsTaken() throws Exception {
-        int free;
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = probe.getLocalPort();
-        }
+        int free = TestPorts.reserve();
         try (Rig rig = new Rig()) {
             RemotingServer server = rig.another(free);
             RemotingServer without = rig.another(free);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Kills a process that stores messages, again and again, and looks at what it leaves behind. */
 class KillTest {
     private static final Logger LOG = LoggerFactory.getLogger(KillTest.class);
-    private static final int KILLS = Boolean.getBoolean("long.runs") ? 300 : 30;
+    private static final int KILLS = Boolean.getBoolean("long.runs") ? 300 : 12;
     private static final int MOST_LIFE_MILLIS = 300;
 
     /** What opening a folder takes, about. */

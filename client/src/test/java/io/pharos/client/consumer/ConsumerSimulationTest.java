@@ -26,11 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-@NullUnmarked
 class ConsumerSimulationTest {
     private final SimulatedCluster cluster = new SimulatedCluster();
     private final Set<Class<?>> failing = new HashSet<>();

@@ -27,12 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@NullUnmarked
 class ProducerSimulationTest {
     private static final Duration CALLBACK = Duration.ofMinutes(1);
     private static final Reply STORED = Reply.ok(new SendMessage.Answer("id", 0, 0, null, null, false).toExt());

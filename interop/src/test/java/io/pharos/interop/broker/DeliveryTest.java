@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The original's producers and consumers of both generations at one broker. */
 class DeliveryTest {
@@ -177,8 +178,12 @@ class DeliveryTest {
         return "%DLQ%" + release + "-" + consumer + "-refused";
     }
 
+    static List<Release> restartedReleases() {
+        return Boolean.getBoolean("long.runs") ? List.of(Release.values()) : List.of(Release.V5_5_0);
+    }
+
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("restartedReleases")
     void offsetsSurviveRestartsOfConsumerAndBroker(Release release) {
         String topic = topic(release + "-restarted");
         Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), release + "-restart-senders");

@@ -58,8 +58,11 @@ class RollingRestartTest {
 
     private static final int PER_SECOND = 1_000;
 
-    /** In a short run other tests share the machine. */
-    private static final int LEAST_PER_SECOND = LONG ? 900 : 500;
+    /** Checked in long runs only: the rate of synchronous senders depends on the CPU time that they get. */
+    private static final int LEAST_PER_SECOND = 900;
+
+    /** What each producer must send to a restarted broker before the test goes on, at any speed. */
+    private static final int SENDS_PER_RESTART = 500;
 
     private static final int THREADS = 4;
 
@@ -144,6 +147,8 @@ class RollingRestartTest {
                 .until(() -> bodies(consumed(receivers)).containsAll(acknowledged));
         Checks.settle();
         List<Consumed> consumed = consumed(receivers);
+        senders.forEach(Sender::close);
+        receivers.forEach(Receiver::close);
         long places = consumed.stream()
                 .map(message -> message.queue() + "@" + message.offset())
                 .distinct()
@@ -160,7 +165,8 @@ class RollingRestartTest {
                 consumedTwice);
         if (Broker.Kind.subject() == Broker.Kind.PHAROS) {
             assertThat(sent.stream().filter(message -> message.millis() > begin))
-                    .hasSizeGreaterThan((int) seconds * LEAST_PER_SECOND);
+                    .hasSizeGreaterThan(
+                            LONG ? (int) seconds * LEAST_PER_SECOND : RESTARTS * senders.size() * SENDS_PER_RESTART);
             assertThat(failed).isEmpty();
             assertThat(slowest).isLessThan(longest);
             assertThat(storedTwice).isLessThanOrEqualTo(MOST_STORED_TWICE);
@@ -237,6 +243,8 @@ class RollingRestartTest {
             }
         });
         sender.halt();
+        sender.close();
+        receivers.values().forEach(Receiver::close);
     }
 
     /** Whether a start after a crash will know of a group's members. */
@@ -260,9 +268,11 @@ class RollingRestartTest {
                     .atMost(PATIENCE)
                     .pollInterval(POLL)
                     .until(() -> sender.sent().stream()
-                            .anyMatch(message -> message.ok()
-                                    && message.millis() > now
-                                    && message.broker().equals(broker.name())));
+                                    .filter(message -> message.ok()
+                                            && message.millis() > now
+                                            && message.broker().equals(broker.name()))
+                                    .count()
+                            > SENDS_PER_RESTART);
         }
     }
 

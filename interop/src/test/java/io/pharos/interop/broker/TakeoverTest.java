@@ -8,6 +8,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Island;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
@@ -55,6 +56,7 @@ class TakeoverTest {
     private static final Broker BROKER = LAB.broker(BrokerSpec.master("broker-a", SERVER.address())
             .as(Broker.Kind.subject())
             .with("brokerIP1", ISLAND.map(Island::ourAddress).orElse("127.0.0.1")));
+    private static final MqAdmin ADMIN = LAB.mqAdmin();
 
     /** What becomes of a consumer. */
     enum Loss {
@@ -115,7 +117,7 @@ class TakeoverTest {
         assumeTrue(ours || LONG || !loss.isSilent(), "the original takes minutes");
         assumeTrue(LONG || !rare, "for long runs");
         String topic = loss + "-" + release + "-" + way;
-        LAB.mqAdmin().topic(SERVER.address(), topic, QUEUES);
+        ADMIN.topic(SERVER.address(), topic, QUEUES);
         Receiver victim = loss == Loss.CUT_OFF
                 ? LAB.receiver(
                         release, ISLAND.orElseThrow(), ISLAND.orElseThrow().ourAddress() + ":" + SERVER.port())
@@ -173,7 +175,7 @@ class TakeoverTest {
 
     @Test
     void anOrderedBacklogIsConsumedOnceThoughItsHolderIsEvicted() {
-        String topic = LAB.mqAdmin().topic(SERVER.address(), "Backlog", 1);
+        String topic = ADMIN.topic(SERVER.address(), "Backlog", 1);
         int count = 60;
         try (Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), topic);
                 Receiver victim = LAB.receiver(Release.V5_5_0, SERVER.address());

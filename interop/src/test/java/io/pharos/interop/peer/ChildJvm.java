@@ -55,6 +55,8 @@ public final class ChildJvm implements AutoCloseable {
         List<String> line = new ArrayList<>(launch.prefix());
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
+        // Bytecode verification only slows down the startup of these short-lived processes.
+        line.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         line.addAll(List.of("-Duser.home=" + launch.folder(), "-Drocketmq.home.dir=" + launch.folder()));
         line.add("-Djava.io.tmpdir=" + launch.folder());
         line.addAll(launch.options());

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +55,7 @@ public final class Lab implements AutoCloseable {
     }
 
     private NameServer startNameServer(NameServer.Kind kind, Map<String, String> keys) {
-        int port = Ports.freeWithNeighbours();
+        int port = TestPorts.reserve();
         Path home = home(kind == NameServer.Kind.STOCK ? "stock-namesrv" : "pharos-namesrv");
         Path file = home.resolve("namesrv.conf");
         List<String> lines = new ArrayList<>(List.of("listenPort=" + port));
@@ -72,7 +73,7 @@ public final class Lab implements AutoCloseable {
                 ? new ChildJvm.Launch(
                         home,
                         Release.V5_5_0.classpath(),
-                        Stream.concat(Release.OPTIONS.stream(), Stream.of("-Xmx256m"))
+                        Stream.concat(Release.V5_5_0.options().stream(), Stream.of("-Xmx256m"))
                                 .toList(),
                         "org.apache.rocketmq.namesrv.NamesrvStartup",
                         List.of("-c", file.toString()))
@@ -237,7 +238,7 @@ public final class Lab implements AutoCloseable {
     }
 
     private ChildJvm agent(Release release, List<String> prefix, Path home, String mainClass, List<String> arguments) {
-        List<String> options = new ArrayList<>(Release.OPTIONS);
+        List<String> options = new ArrayList<>(release.options());
         options.add("-Xmx256m");
         options.addAll(clientOptions);
         ChildJvm.Launch launch =

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ final class PharosBroker {
     private PharosBroker() {}
 
     static Broker start(Path folder, BrokerSpec spec, String classpath) {
-        int port = Ports.freeWithNeighbours();
+        int port = TestPorts.reserve();
         Map<String, String> keys = new LinkedHashMap<>();
         keys.put("brokerClusterName", "lab");
         keys.put("brokerName", spec.name());

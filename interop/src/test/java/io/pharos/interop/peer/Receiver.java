@@ -7,6 +7,7 @@ import java.util.List;
 public final class Receiver implements AutoCloseable {
     private static final int SECONDS = 60;
 
+    private final Ledgers ledgers = new Ledgers();
     private final ChildJvm child;
     private final AgentProcess agent;
 
@@ -67,7 +68,7 @@ public final class Receiver implements AutoCloseable {
 
     /** What a consumer has been given up to now, in this order. */
     public List<Consumed> consumed(String name) {
-        return Ledgers.read(child.folder().resolve(name + ".txt")).stream()
+        return ledgers.read(child.folder().resolve(name + ".txt")).stream()
                 .map(words -> new Consumed(
                         Long.parseLong(words.get(0)),
                         words.get(1),

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A release of the original whose class path the build has written down. */
@@ -17,7 +18,7 @@ public enum Release {
      * What the original's start scripts open on Java 17; and no TLS, since a server of the original makes up two key
      * pairs as it starts, which takes longer than everything else it does then.
      */
-    static final List<String> OPTIONS = List.of(
+    private static final List<String> OPTIONS = List.of(
             "-Dtls.server.mode=disabled",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -30,6 +31,13 @@ public enum Release {
 
     Release(String number) {
         this.number = number;
+    }
+
+    /** JVM options for its servers, clients and tools. */
+    List<String> options() {
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.add("-XX:SharedArchiveFile=" + ClassDataArchive.of(this));
+        return options;
     }
 
     /** Its jars, as a class path. */

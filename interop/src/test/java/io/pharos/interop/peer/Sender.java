@@ -7,6 +7,7 @@ import java.util.List;
 public final class Sender implements AutoCloseable {
     private static final int SECONDS = 120;
 
+    private final Ledgers ledgers = new Ledgers();
     private final ChildJvm child;
     private final AgentProcess agent;
 
@@ -70,7 +71,7 @@ public final class Sender implements AutoCloseable {
 
     /** What has become of each message up to now. */
     public List<Sent> sent() {
-        return Ledgers.read(child.folder().resolve("sent.txt")).stream()
+        return ledgers.read(child.folder().resolve("sent.txt")).stream()
                 .map(words -> new Sent(
                         Long.parseLong(words.get(0)),
                         words.get(1),

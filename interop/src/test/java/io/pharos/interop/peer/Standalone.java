@@ -2,6 +2,7 @@ package io.pharos.interop.peer;
 
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -51,9 +52,9 @@ public final class Standalone implements AutoCloseable {
                     script.toString(),
                     "standalone",
                     "--port",
-                    Integer.toString(Ports.freeWithPages()),
+                    Integer.toString(TestPorts.reserve()),
                     "--broker-port",
-                    Integer.toString(Ports.freeWithPages()),
+                    Integer.toString(TestPorts.reserve()),
                     "--data",
                     home.resolve("store").toString());
             return new Standalone(ChildJvm.start(home, line, true));

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ final class StockBroker {
     private StockBroker() {}
 
     static Broker start(Path folder, BrokerSpec spec) {
-        int port = Ports.freeWithNeighbours();
+        int port = TestPorts.reserve();
         Map<String, String> keys = new LinkedHashMap<>();
         keys.put("brokerClusterName", "lab");
         keys.put("brokerName", spec.name());
@@ -65,7 +66,7 @@ final class StockBroker {
             throw new UncheckedIOException("cannot write " + file, e);
         }
         Release release = spec.kind() == Broker.Kind.STOCK ? Release.V5_5_0 : Release.V4_9_7;
-        List<String> options = new ArrayList<>(Release.OPTIONS);
+        List<String> options = new ArrayList<>(release.options());
         options.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         ChildJvm.Launch launch = new ChildJvm.Launch(
                 island == null ? List.of() : island.prefix(),

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,7 +22,7 @@ public final class StockStore implements AutoCloseable {
                 folder.toString(),
                 Integer.toString(segmentBytes),
                 Integer.toString(queueFileBytes),
-                Integer.toString(Ports.freeWithNeighbours()));
+                Integer.toString(TestPorts.reserve()));
     }
 
     /** Stores messages whose bodies are consecutive numbers; gives the queue offset of the last. */
