@@ -80,7 +80,7 @@ final class BrokerReport {
         text.append("### Wanted and measured\n\n");
         text.append("Medians of the rounds; in brackets the distance of the largest round from the smallest, as a"
                 + " share.\n\n");
-        text.append("| work | metric | original | Pharos | Pharos / original | wanted | reached |\n");
+        text.append("| Workload | Metric | Apache | Pharos | Pharos / Apache | Target | Met |\n");
         text.append("|---|---|---:|---:|---:|---:|---|\n");
         RATIOS.forEach(ratio -> ratio(text, ratio));
         LIMITS.forEach(limit -> limit(text, limit));

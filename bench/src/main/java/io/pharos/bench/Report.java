@@ -88,7 +88,7 @@ final class Report {
 
     private void targets(StringBuilder text) {
         text.append("### Targets\n\n");
-        text.append("| work | size | metric | original | Pharos | original / Pharos | must be at least | reached |\n");
+        text.append("| Workload | Size | Metric | Apache | Pharos | Apache / Pharos | Target (min) | Met |\n");
         text.append("|---|---|---|---:|---:|---:|---:|---|\n");
         for (Target target : TARGETS) {
             List<String> sizes = target.size.isEmpty() ? results.sizes(target.work) : List.of(target.size);
@@ -114,8 +114,8 @@ final class Report {
     }
 
     private void limits(StringBuilder text) {
-        text.append("\n### Targets without a counterpart\n\n");
-        text.append("| work | size | metric | Pharos | at most | reached |\n|---|---|---|---:|---:|---|\n");
+        text.append("\n### Targets for Pharos only\n\n");
+        text.append("| Workload | Size | Metric | Pharos | Target (max) | Met |\n|---|---|---|---:|---:|---|\n");
         for (Limit limit : LIMITS) {
             for (String size : results.sizes(limit.work)) {
                 results.median(limit.work, size, Server.Kind.PHAROS, limit.metric)
