@@ -126,10 +126,10 @@ final class StandaloneCommand implements Callable<Integer> {
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("data          " + folder);
         out.println();
-        out.println("Any RocketMQ client can use it now: its name server address is " + address + ".");
-        out.println("With the released tools, in another terminal:");
-        out.println("  interop/peers/stock mqadmin sendMessage -n " + address + " -t Hello -p \"first light\"");
-        out.println("  interop/peers/stock mqadmin consumeMessage -n " + address + " -t Hello");
+        out.println("RocketMQ clients connect to the name server at " + address + ".");
+        out.println("Send and read a message in another terminal (in a checkout, use ./pharos):");
+        out.println("  pharos produce Hello \"first light\" -n " + address);
+        out.println("  pharos consume Hello --count 1 -n " + address);
         out.println("Ctrl-C stops.");
     }
 }
