@@ -18,14 +18,14 @@ class KeyTablesTest {
     private static final List<ConfigKey<?>> SHARED = keys(Object.class);
 
     @Test
-    void thePageOfBothServersHasTheKeysOfBoth() throws IOException {
-        assertThat(told("operations.md")).containsExactlyElementsOf(rows(SHARED));
+    void commonKeysAreDocumented() throws IOException {
+        assertThat(documented("Common keys")).containsExactlyElementsOf(rows(SHARED));
     }
 
     @Test
-    void thePageOfEachServerHasItsOwnKeys() throws IOException {
-        assertThat(told("nameserver.md")).containsExactlyElementsOf(rows(own(NameServerKeys.class)));
-        assertThat(told("broker.md")).containsExactlyElementsOf(rows(own(BrokerKeys.class)));
+    void serverSpecificKeysAreDocumented() throws IOException {
+        assertThat(documented("Name server keys")).containsExactlyElementsOf(rows(own(NameServerKeys.class)));
+        assertThat(documented("Broker keys")).containsExactlyElementsOf(rows(own(BrokerKeys.class)));
     }
 
     private static List<ConfigKey<?>> own(Class<?> declaring) {
@@ -36,9 +36,11 @@ class KeyTablesTest {
         return List.copyOf(KeyCatalog.of("server", declaring, List.of()).all());
     }
 
-    private static List<String> told(String manual) throws IOException {
-        return Files.readAllLines(Path.of("..", "docs", manual)).stream()
-                .dropWhile(line -> !line.startsWith("| key | default |"))
+    private static List<String> documented(String heading) throws IOException {
+        return Files.readAllLines(Path.of("..", "docs", "configuration.md")).stream()
+                .dropWhile(line -> !line.equals("## " + heading))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
                 .filter(line -> line.startsWith("| `"))
                 .toList();
     }

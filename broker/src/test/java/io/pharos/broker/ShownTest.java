@@ -27,9 +27,9 @@ class ShownTest {
 
     @Test
     void theTablesOfTheManualNameWhatIsShownAndNothingElse() throws Exception {
-        SortedSet<String> told = told("broker.md");
-        assertThat(told).isNotEmpty().doesNotContainAnyElementsOf(told("operations.md"));
-        told.addAll(told("operations.md"));
+        SortedSet<String> told = told("Broker metrics");
+        assertThat(told).isNotEmpty().doesNotContainAnyElementsOf(told("Common metrics"));
+        told.addAll(told("Common metrics"));
         BrokerConfig config = BrokerRig.config(folder);
         BrokerThreads threads = BrokerThreads.start(config, Clock.system());
         try (BrokerRig rig = new BrokerRig()) {
@@ -50,9 +50,12 @@ class ShownTest {
         return metric.getMetadata().getPrometheusName() + (metric instanceof CounterSnapshot ? "_total" : "");
     }
 
-    /** Names in the first cells of a page's tables. */
-    private static SortedSet<String> told(String page) throws IOException {
-        return Files.readAllLines(DOCS.resolve(page)).stream()
+    /** Names in the first cells of a section's table. */
+    private static SortedSet<String> told(String heading) throws IOException {
+        return Files.readAllLines(DOCS.resolve("metrics.md")).stream()
+                .dropWhile(line -> !line.equals("## " + heading))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line ->
                         NAME.matcher(line.substring(0, line.indexOf(" | "))).results())

@@ -157,8 +157,13 @@ class ShownTest {
     @Test
     void theTablesOfTheManualNameWhatIsShownAndNothingElse() throws Exception {
         SortedSet<String> told = new TreeSet<>();
-        for (String page : List.of("operations.md", "nameserver.md")) {
-            for (String line : Files.readAllLines(DOCS.resolve(page))) {
+        for (String heading : List.of("Common metrics", "Name server metrics")) {
+            List<String> section = Files.readAllLines(DOCS.resolve("metrics.md")).stream()
+                    .dropWhile(line -> !line.equals("## " + heading))
+                    .skip(1)
+                    .takeWhile(line -> !line.startsWith("## "))
+                    .toList();
+            for (String line : section) {
                 var row = ROW.matcher(line);
                 if (row.matches()) {
                     assertThat(told.add(row.group(1)))

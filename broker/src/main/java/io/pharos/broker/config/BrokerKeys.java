@@ -24,11 +24,8 @@ public final class BrokerKeys {
             path("brokerConfigPath", "", "The file given by -c; shown only, it is never written by this server.");
     public static final ConfigKey<String> BROKER_CLUSTER_NAME =
             text("brokerClusterName", "DefaultCluster", Use.START, "Cluster that the broker belongs to.");
-    public static final ConfigKey<String> BROKER_NAME = text(
-            "brokerName",
-            "",
-            Use.START,
-            "Name of the broker in its cluster, which no other may have; by default that of the host.");
+    public static final ConfigKey<String> BROKER_NAME =
+            text("brokerName", "", Use.START, "Unique name of the broker; by default the host name.");
     public static final ConfigKey<String> BROKER_IP1 = text(
             "brokerIP1",
             "",
@@ -56,16 +53,16 @@ public final class BrokerKeys {
             "ASYNC_MASTER",
             List.of("ASYNC_MASTER", "SYNC_MASTER", "SLAVE"),
             Use.START,
-            "Both masters are the same, as there is no replication yet; SLAVE stops the start.");
+            "Both master roles behave alike, because there is no replication; SLAVE fails startup.");
     public static final ConfigKey<Long> IN_SYNC_REPLICAS = number(
             "inSyncReplicas",
             1,
             1,
             100,
             Use.START,
-            "Copies that a SYNC_MASTER waits for; as there is no replication yet, more than 1 stops the start of one.");
+            "Replicas that a SYNC_MASTER waits for; with that role, more than 1 fails startup.");
     public static final ConfigKey<String> REGION_ID =
-            text("regionId", "DefaultRegion", Use.LIVE, "Region that traces of messages name.");
+            text("regionId", "DefaultRegion", Use.LIVE, "Region shown in message traces.");
 
     // BrokerConfig: topics and groups
     public static final ConfigKey<Long> BROKER_PERMISSION = number(
@@ -77,8 +74,8 @@ public final class BrokerKeys {
             "What the whole broker may be used for: 4 to read, 2 to write, 6 for both. It limits that of each topic.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPIC_ENABLE =
             flag("autoCreateTopicEnable", true, Use.LIVE, "A message to an unknown topic creates it.");
-    public static final ConfigKey<Long> DEFAULT_TOPIC_QUEUE_NUMS =
-            number("defaultTopicQueueNums", 8, 1, QUEUES, Use.START, "Most queues of a topic that a message creates.");
+    public static final ConfigKey<Long> DEFAULT_TOPIC_QUEUE_NUMS = number(
+            "defaultTopicQueueNums", 8, 1, QUEUES, Use.START, "Maximum queues of an automatically created topic.");
     public static final ConfigKey<Boolean> AUTO_CREATE_SUBSCRIPTION_GROUP =
             flag("autoCreateSubscriptionGroup", true, Use.LIVE, "A consumer of an unknown group creates the group.");
     public static final ConfigKey<Boolean> CLUSTER_TOPIC_ENABLE =
@@ -86,41 +83,38 @@ public final class BrokerKeys {
     public static final ConfigKey<Boolean> BROKER_TOPIC_ENABLE =
             flag("brokerTopicEnable", true, Use.START, "The topic named as the broker may be read and written.");
     public static final ConfigKey<Boolean> TRACE_TOPIC_ENABLE =
-            flag("traceTopicEnable", false, Use.START, "There is a topic for the traces that clients send.");
+            flag("traceTopicEnable", false, Use.START, "Creates the topic for message traces.");
     public static final ConfigKey<String> MSG_TRACE_TOPIC_NAME =
             text("msgTraceTopicName", "RMQ_SYS_TRACE_TOPIC", Use.START, "Name of the topic for traces.");
     public static final ConfigKey<Boolean> TRACE_ON =
-            flag("traceOn", true, Use.LIVE, "Answers to producers say that traces are wanted.");
+            flag("traceOn", true, Use.LIVE, "Send responses enable tracing in producers.");
 
     // BrokerConfig: consuming
-    public static final ConfigKey<Boolean> LONG_POLLING_ENABLE = flag(
-            "longPollingEnable",
-            true,
-            Use.LIVE,
-            "A pull that finds nothing is held for as long as its consumer wants.");
+    public static final ConfigKey<Boolean> LONG_POLLING_ENABLE =
+            flag("longPollingEnable", true, Use.LIVE, "An empty pull waits for as long as its consumer requests.");
     public static final ConfigKey<Long> SHORT_POLLING_TIME_MILLS = number(
             "shortPollingTimeMills",
             1_000,
             0,
             60_000,
             Use.LIVE,
-            "Milliseconds that such a pull is held when longPollingEnable is false.");
+            "Milliseconds that an empty pull waits when longPollingEnable is false.");
     public static final ConfigKey<Boolean> LITE_PULL_MESSAGE_ENABLE =
-            flag("litePullMessageEnable", true, Use.LIVE, "Pulls of lite pull consumers are answered.");
+            flag("litePullMessageEnable", true, Use.LIVE, "Serves lite pull consumers.");
     public static final ConfigKey<Long> FLUSH_CONSUMER_OFFSET_INTERVAL = number(
             "flushConsumerOffsetInterval",
             5_000,
             100,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds between two copies of the consumers' offsets to the disk.");
+            "Milliseconds between flushes of consumer offsets.");
     public static final ConfigKey<Long> CHANNEL_EXPIRED_TIMEOUT = number(
             "channelExpiredTimeout",
             120_000,
             10_000,
             HOUR_MILLIS,
             Use.START,
-            "Milliseconds without a heartbeat after which a client that answers otherwise is no longer counted in.");
+            "Milliseconds without a heartbeat after which a client is removed, even if it responds to probes.");
 
     // BrokerConfig: name servers
     public static final ConfigKey<Long> REGISTER_NAME_SERVER_PERIOD = number(
@@ -129,24 +123,26 @@ public final class BrokerKeys {
             1_000,
             60_000,
             Use.LIVE,
-            "Milliseconds between two whole registrations; changes are registered at once.");
+            "Milliseconds between full registrations; changes are registered immediately.");
     public static final ConfigKey<Long> REGISTER_BROKER_TIMEOUT_MILLS = number(
             "registerBrokerTimeoutMills",
             24_000,
             100,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds that a name server has to answer a registration.");
+            "Timeout of a registration, in milliseconds.");
     public static final ConfigKey<Boolean> FETCH_NAME_SRV_ADDR_BY_DNS_LOOKUP = flag(
             "fetchNameSrvAddrByDnsLookup",
             false,
             Use.START,
-            "Each address of a name in namesrvAddr is a name server of its own, such as the pods behind a service; else a name is one.");
+            "Treats each DNS address of a name in namesrvAddr as a separate name server, such as the pods"
+                    + " of a service.");
     public static final ConfigKey<Boolean> ENABLE_SINGLE_TOPIC_REGISTER = flag(
             "enableSingleTopicRegister",
             false,
             Use.START,
-            "For name servers of the original with deleteTopicWithBrokerRegistration: a changed topic is registered with all others, as these would be deleted there.");
+            "Registers all topics with each change, for Apache RocketMQ name servers whose"
+                    + " deleteTopicWithBrokerRegistration would delete the others.");
 
     // BrokerConfig: metrics
     public static final ConfigKey<String> METRICS_EXPORTER_TYPE = text(
@@ -161,36 +157,35 @@ public final class BrokerKeys {
 
     // MessageStoreConfig: files
     public static final ConfigKey<String> STORE_PATH_ROOT_DIR =
-            path("storePathRootDir", "", "Folder of all files; by default store at home.");
+            path("storePathRootDir", "", "Store directory; by default ~/store.");
     public static final ConfigKey<String> STORE_PATH_COMMIT_LOG =
-            path("storePathCommitLog", "", "Folder of the commit log; by default commitlog in storePathRootDir.");
+            path("storePathCommitLog", "", "Commit log directory; by default commitlog in storePathRootDir.");
     public static final ConfigKey<Long> MAPPED_FILE_SIZE_COMMIT_LOG = number(
             "mappedFileSizeCommitLog",
             GIB,
             1 << 16,
             GIB,
             Use.START,
-            "Bytes of a file of the commit log; must be those of the files that are there.");
+            "Bytes per commit log segment; must match the existing files.");
     public static final ConfigKey<Long> MAPPED_FILE_SIZE_CONSUME_QUEUE = number(
             "mappedFileSizeConsumeQueue",
             6_000_000,
             20,
             GIB,
             Use.START,
-            "Bytes of a file of a consume queue, 20 for each message; must be those of the files that are there.");
+            "Bytes per consume queue file, 20 per message; must match the existing files.");
     public static final ConfigKey<Long> MAX_MESSAGE_SIZE = number(
             "maxMessageSize",
             4_194_304,
             1,
             1 << 28,
             Use.LIVE,
-            "Bytes of the longest body that a message may have; frameMaxLength bounds it too.");
+            "Maximum body size in bytes; frameMaxLength also limits it.");
     public static final ConfigKey<String> MESSAGE_DELAY_LEVEL = text(
             "messageDelayLevel",
             "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h",
             Use.START,
-            "How long messages of each delay level wait, from level 1 on, separated by blanks; what "
-                    + "is in a level that is gone waits as long as the last.");
+            "Delays from level 1 on, separated by spaces; messages in a removed level use the last delay.");
 
     // MessageStoreConfig: when messages are on the disk
     public static final ConfigKey<String> FLUSH_DISK_TYPE = choice(
@@ -198,37 +193,37 @@ public final class BrokerKeys {
             "ASYNC_FLUSH",
             List.of("ASYNC_FLUSH", "SYNC_FLUSH"),
             Use.START,
-            "SYNC_FLUSH answers a producer when its message is on the disk.");
+            "SYNC_FLUSH acknowledges a message only after it is flushed.");
     public static final ConfigKey<Long> FLUSH_INTERVAL_COMMIT_LOG = number(
             "flushIntervalCommitLog",
             500,
             1,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds between two looks for what has to be brought to the disk, under ASYNC_FLUSH.");
-    public static final ConfigKey<Long> FLUSH_COMMIT_LOG_LEAST_PAGES = number(
-            "flushCommitLogLeastPages", 4, 0, 1 << 18, Use.LIVE, "Pages of 4 KiB; fewer are left for a later look.");
+            "Milliseconds between flush checks under ASYNC_FLUSH.");
+    public static final ConfigKey<Long> FLUSH_COMMIT_LOG_LEAST_PAGES =
+            number("flushCommitLogLeastPages", 4, 0, 1 << 18, Use.LIVE, "Minimum dirty pages of 4 KiB for a flush.");
     public static final ConfigKey<Long> FLUSH_COMMIT_LOG_THOROUGH_INTERVAL = number(
             "flushCommitLogThoroughInterval",
             10_000,
             1,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds after which even fewer pages are brought to the disk.");
+            "Milliseconds after which fewer pages are flushed too.");
     public static final ConfigKey<Long> SYNC_FLUSH_TIMEOUT = number(
             "syncFlushTimeout",
             5_000,
             1,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds after which a producer is told that its message is not on the disk yet.");
+            "Milliseconds after which a producer gets a flush timeout.");
     public static final ConfigKey<Long> OS_PAGE_CACHE_BUSY_TIME_OUT_MILLS = number(
             "osPageCacheBusyTimeOutMills",
             1_000,
             1,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds that the disk may keep a message waiting before further ones are refused.");
+            "Milliseconds that a write may block before further sends are rejected.");
 
     // MessageStoreConfig: how much one pull gets
     public static final ConfigKey<Long> ACCESS_MESSAGE_IN_MEMORY_MAX_RATIO = number(
@@ -237,35 +232,25 @@ public final class BrokerKeys {
             0,
             100,
             Use.LIVE,
-            "Percent of the machine's memory in which the newest messages are believed to be.");
+            "Percent of physical memory assumed to cache the newest messages.");
     public static final ConfigKey<Long> MAX_TRANSFER_BYTES_ON_MESSAGE_IN_MEMORY = number(
             "maxTransferBytesOnMessageInMemory",
             262_144,
             1,
             1 << 28,
             Use.LIVE,
-            "Bytes that a pull gets at most of messages in memory.");
+            "Maximum bytes per pull from the page cache.");
     public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_MEMORY = number(
             "maxTransferCountOnMessageInMemory",
             32,
             1,
             QUEUES,
             Use.LIVE,
-            "Messages that a pull gets at most when they are in memory.");
+            "Maximum messages per pull from the page cache.");
     public static final ConfigKey<Long> MAX_TRANSFER_BYTES_ON_MESSAGE_IN_DISK = number(
-            "maxTransferBytesOnMessageInDisk",
-            65_536,
-            1,
-            1 << 28,
-            Use.LIVE,
-            "Bytes that a pull gets at most of messages on the disk.");
-    public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_DISK = number(
-            "maxTransferCountOnMessageInDisk",
-            8,
-            1,
-            QUEUES,
-            Use.LIVE,
-            "Messages that a pull gets at most when they are on the disk.");
+            "maxTransferBytesOnMessageInDisk", 65_536, 1, 1 << 28, Use.LIVE, "Maximum bytes per pull from disk.");
+    public static final ConfigKey<Long> MAX_TRANSFER_COUNT_ON_MESSAGE_IN_DISK =
+            number("maxTransferCountOnMessageInDisk", 8, 1, QUEUES, Use.LIVE, "Maximum messages per pull from disk.");
 
     // MessageStoreConfig: what is deleted
     public static final ConfigKey<Long> FILE_RESERVED_TIME =
@@ -274,21 +259,21 @@ public final class BrokerKeys {
             "deleteWhen",
             "04",
             Use.LIVE,
-            "Hours of the day, 0 to 23, separated by semicolons, in which they are deleted.");
+            "Hours of the day, 0 to 23, separated by semicolons, in which expired messages are deleted.");
     public static final ConfigKey<Long> DISK_MAX_USED_SPACE_RATIO = number(
             "diskMaxUsedSpaceRatio",
             75,
             10,
             95,
             Use.LIVE,
-            "Percent of the disk in use above which they are deleted at any hour.");
+            "Disk usage in percent above which expired messages are deleted at any hour.");
     public static final ConfigKey<Long> DISK_SPACE_CLEAN_FORCIBLY_RATIO = number(
             "diskSpaceCleanForciblyRatio",
             85,
             30,
             99,
             Use.LIVE,
-            "Percent of the disk in use above which messages are deleted before their time.");
+            "Disk usage in percent above which messages are deleted before they expire.");
     public static final ConfigKey<Long> DISK_SPACE_WARNING_LEVEL_RATIO = number(
             "diskSpaceWarningLevelRatio",
             90,
@@ -298,7 +283,7 @@ public final class BrokerKeys {
             "Percent of the disk in use above which messages are refused; a value below diskSpaceCleanForciblyRatio counts as"
                     + " that one.");
     public static final ConfigKey<Boolean> CLEAN_FILE_FORCIBLY_ENABLE =
-            flag("cleanFileForciblyEnable", true, Use.LIVE, "Whether messages are deleted before their time at all.");
+            flag("cleanFileForciblyEnable", true, Use.LIVE, "Allows deleting messages before they expire.");
 
     // MessageStoreConfig: keys of messages
     public static final ConfigKey<Boolean> MESSAGE_INDEX_ENABLE =
@@ -309,16 +294,16 @@ public final class BrokerKeys {
             1,
             100_000_000,
             Use.START,
-            "Slots of an index file; files that have others are built again.");
+            "Hash slots per index file; files that differ are rebuilt.");
     public static final ConfigKey<Long> MAX_INDEX_NUM = number(
             "maxIndexNum",
             20_000_000,
             2,
             100_000_000,
             Use.START,
-            "Entries of an index file; files that have others are built again.");
+            "Entries per index file; files that differ are rebuilt.");
     public static final ConfigKey<Long> MAX_MSGS_NUM_BATCH =
-            number("maxMsgsNumBatch", 64, 1, 10_000, Use.LIVE, "Messages at most that a query by key finds.");
+            number("maxMsgsNumBatch", 64, 1, 10_000, Use.LIVE, "Maximum results of a query by key.");
 
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(
@@ -327,33 +312,34 @@ public final class BrokerKeys {
             0,
             3_600,
             Use.START,
-            "Seconds for which messages are still taken after brokerPermission forbids it, until producers have heard of it.");
+            "Seconds for which sends are still accepted after the broker or a topic becomes read-only, so"
+                    + " that producers can refresh routes.");
     public static final ConfigKey<Long> CONSUMER_LOST_AFTER_MILLIS = number(
             "consumerLostAfterMillis",
             10_000,
             0,
             HOUR_MILLIS,
             Use.START,
-            "Milliseconds of silence after which a consumer that was asked for a sign of life loses its queues to the others"
-                    + " of its group; at least 1000 above probeAfterMillis, or 0 for never.");
+            "Time after which an unresponsive consumer is removed and its group rebalances; at least 1000"
+                    + " above probeAfterMillis, or 0 for never.");
     public static final ConfigKey<Long> MANY_SILENT_SECONDS = number(
             "manySilentSeconds",
             30,
             0,
             86_400,
             Use.START,
-            "Seconds for which the silence of nearly all consumers at once is put down to this server's own network.");
+            "How long consumers are kept when nearly all are unresponsive, which suggests that this broker"
+                    + " is isolated.");
     public static final ConfigKey<Boolean> REFUSE_DUPLICATE_CLIENT_IDS = flag(
             "refuseDuplicateClientIds",
             false,
             Use.START,
-            "A consumer whose id another consumer uses over a living connection is refused; otherwise it is reported only.");
+            "Rejects a consumer whose client id is in use on a live connection; otherwise it is only reported.");
     public static final ConfigKey<Boolean> REFUSE_DIFFERENT_SUBSCRIPTIONS = flag(
             "refuseDifferentSubscriptions",
             false,
             Use.START,
-            "A consumer that subscribes otherwise than the members of its group that are there is refused; otherwise it is"
-                    + " reported only.");
+            "Rejects a consumer whose subscription differs from its group's; otherwise it is only reported.");
     public static final ConfigKey<Boolean> RELEASE_LOCKS_ON_DISCONNECT = flag(
             "releaseLocksOnDisconnect",
             false,

@@ -20,20 +20,20 @@ public final class NameServerKeys {
     public static final ConfigKey<String> KV_CONFIG_PATH = path(
             "kvConfigPath",
             "",
-            "File of the key-value store; by default kvConfig.json in dataDir when that is set, else in namesrv at home.");
+            "File of the key-value store; by default kvConfig.json in dataDir if that is set, otherwise in ~/namesrv.");
     public static final ConfigKey<String> CONFIG_STORE_PATH = text(
             "configStorePath", "", Use.PLACE, "The file given by -c; shown only, it is never written by this server.");
     public static final ConfigKey<String> PRODUCT_ENV_NAME =
-            text("productEnvName", "center", Use.NONE, "Used by the original's cluster-test mode only.");
+            text("productEnvName", "center", Use.NONE, "Used only by Apache RocketMQ's cluster-test mode.");
     public static final ConfigKey<Boolean> CLUSTER_TEST = flag(
-            "clusterTest", false, Use.START, "The original's cluster-test mode; not supported, true stops the start.");
-    public static final ConfigKey<Boolean> ORDER_MESSAGE_ENABLE =
-            flag("orderMessageEnable", false, Use.LIVE, "Route answers carry the order configuration of their topic.");
+            "clusterTest", false, Use.START, "Apache RocketMQ's cluster-test mode; not supported, true fails startup.");
+    public static final ConfigKey<Boolean> ORDER_MESSAGE_ENABLE = flag(
+            "orderMessageEnable", false, Use.LIVE, "Route responses carry the order configuration of their topic.");
     public static final ConfigKey<Boolean> RETURN_ORDER_TOPIC_CONFIG = flag(
             "returnOrderTopicConfigToBroker",
             true,
             Use.LIVE,
-            "Answers to registrations carry the order configuration of all topics.");
+            "Registration responses carry the order configuration of all topics.");
     public static final ConfigKey<Long> CLIENT_THREADS = number(
             "clientRequestThreadPoolNums", 8, 1, THREADS, Use.NONE, "Route queries are answered on the event loops.");
     public static final ConfigKey<Long> DEFAULT_THREADS = number(
@@ -42,7 +42,8 @@ public final class NameServerKeys {
             1,
             THREADS,
             Use.START,
-            "Threads at most that decode registrations; no more than half of the processors, nor than the heap bears (4 with 256m).");
+            "Maximum threads that decode registrations; capped by half of the processors and by the heap (4"
+                    + " with 256m).");
     public static final ConfigKey<Long> CLIENT_QUEUE = number(
             "clientRequestThreadPoolQueueCapacity",
             50_000,
@@ -56,7 +57,7 @@ public final class NameServerKeys {
             1,
             QUEUE,
             Use.START,
-            "Requests that may wait for each of the pools; what comes beyond is answered SYSTEM_BUSY.");
+            "Queue capacity of each thread pool; further requests get SYSTEM_BUSY.");
     public static final ConfigKey<Long> SCAN_INTERVAL = number(
             "scanNotActiveBrokerInterval",
             5_000,
@@ -75,21 +76,21 @@ public final class NameServerKeys {
             "supportActingMaster",
             false,
             Use.LIVE,
-            "A slave stands in for a lost master in route answers, for reading.");
+            "Routes show a slave as a read-only master when the master is lost.");
     public static final ConfigKey<Boolean> ENABLE_ALL_TOPIC_LIST =
-            flag("enableAllTopicList", true, Use.LIVE, "The list of all topics is answered.");
+            flag("enableAllTopicList", true, Use.LIVE, "Serves the list of all topics.");
     public static final ConfigKey<Boolean> ENABLE_TOPIC_LIST =
-            flag("enableTopicList", true, Use.LIVE, "Lists of topics by cluster and unit are answered.");
+            flag("enableTopicList", true, Use.LIVE, "Serves topic lists by cluster and unit.");
     public static final ConfigKey<Boolean> NOTIFY_MIN_BROKER_ID = flag(
             "notifyMinBrokerIdChanged",
             false,
             Use.LIVE,
-            "Brokers of a group are told when its smallest broker id changes.");
+            "Notifies the brokers of a group when its smallest broker id changes.");
     public static final ConfigKey<Boolean> CONTROLLER = flag(
             "enableControllerInNamesrv",
             false,
             Use.START,
-            "The original's embedded controller; not supported, true stops the start.");
+            "Apache RocketMQ's embedded controller; not supported, true fails startup.");
     public static final ConfigKey<Boolean> NEED_WAIT =
             flag("needWaitForService", false, Use.LIVE, "Route queries are refused for a while after the start.");
     public static final ConfigKey<Long> WAIT_SECONDS =
@@ -98,31 +99,39 @@ public final class NameServerKeys {
             "deleteTopicWithBrokerRegistration",
             false,
             Use.NONE,
-            "Topics that a broker no longer announces leave its routes by a rule of this server's own.");
+            "Topics that a broker no longer registers are removed from its routes regardless of this key.");
 
     // Own
     public static final ConfigKey<String> DATA_FOLDER = path(
             "dataDir",
             "",
-            "Folder of the route copy and of updates made at run time; by default namesrv/pharos-<port> at home.");
+            "Directory of the route snapshot, fences and run-time updates; by default ~/namesrv/pharos-<port>.");
     public static final ConfigKey<Long> ANSWER_CACHE_BYTES = number(
             "routeAnswerCacheBytes",
             32L << 20,
             0,
             1L << 40,
             Use.START,
-            "Bytes of encoded route answers that are kept for the next query.");
-    public static final ConfigKey<Boolean> ROUTE_COPY =
-            flag("routeCopyEnable", true, Use.START, "Routes are copied to disk and served at once after a restart.");
+            "Size of the cache of encoded route responses.");
+    public static final ConfigKey<Boolean> ROUTE_COPY = flag(
+            "routeCopyEnable",
+            true,
+            Use.START,
+            "Writes a route snapshot to disk and serves it immediately after a restart.");
     public static final ConfigKey<Long> RESTORED_SECONDS = number(
             "restoredRouteDeadlineSeconds",
             120,
             1,
             86_400,
             Use.START,
-            "Seconds after the start within which the brokers of restored routes must come back.");
+            "Seconds after startup within which the brokers of restored routes must register.");
     public static final ConfigKey<Long> ROUTE_COPY_MILLIS = number(
-            "routeCopyIntervalMillis", 2_000, 100, 3_600_000, Use.START, "Milliseconds between copies, if changed.");
+            "routeCopyIntervalMillis",
+            2_000,
+            100,
+            3_600_000,
+            Use.START,
+            "Milliseconds between route snapshots, if routes have changed.");
     public static final ConfigKey<Long> WATCH_TOPICS = number(
             "watchMaxTopicsPerConnection",
             10_000,
@@ -136,28 +145,29 @@ public final class NameServerKeys {
             1,
             100_000_000,
             Use.START,
-            "Topics that all connections together may watch, one watched by two counted twice.");
+            "Maximum pairs of connection and watched topic.");
     public static final ConfigKey<Long> WATCH_BYTES = number(
             "watchMaxBytes",
             48L << 20,
             1,
             1L << 40,
             Use.START,
-            "Bytes of memory, about, that what all connections watch may take: 110 and its zone each, 200 and its name for each topic.");
+            "Memory limit for watches, estimated as 110 bytes plus the zone per subscription and 200 plus"
+                    + " the name per topic.");
     public static final ConfigKey<Long> WATCH_PENDING_BYTES = number(
             "watchMaxPendingBytes",
             32L << 20,
             1 << 16,
             1L << 40,
             Use.START,
-            "Bytes of pushes not taken by the system yet, beyond which further pushes wait.");
+            "Bytes of pushes not yet written to sockets, above which further pushes wait.");
     public static final ConfigKey<Long> WATCH_COALESCE_MILLIS = number(
             "watchCoalesceMillis",
             20,
             0,
             10_000,
             Use.START,
-            "Milliseconds from one time that watchers are told of changes to the next; the first change is told at once.");
+            "Minimum interval between pushes; the first change is pushed immediately.");
 
     public static final ConfigKey<Long> SUSPECT_AFTER_MILLIS = number(
             "suspectAfterMillis",
@@ -165,28 +175,23 @@ public final class NameServerKeys {
             1_000,
             3_600_000,
             Use.START,
-            "Milliseconds of silence after which a broker that used to answer is not written to, until it is heard again;"
-                    + " at least 1000 above probeAfterMillis.");
+            "Time after which an unresponsive broker becomes read-only in routes; at least 1000 above"
+                    + " probeAfterMillis.");
     public static final ConfigKey<Long> DISBELIEF_SECONDS = number(
             "manySilentSeconds",
             600,
             0,
             86_400,
             Use.START,
-            "Seconds for which the silence of more than a third of the brokers is put down to this server's own network"
-                    + " while it hears others; as long as it hears hardly any, it keeps all routes. 0 believes it at once.");
+            "How long routes are kept when over a third of the brokers are unresponsive; unlimited while"
+                    + " hardly any responds; 0 disables this.");
     public static final ConfigKey<String> PEERS = text(
             "peers",
             "",
             Use.PLACE,
-            "Fellow name servers, host:port separated by semicolons, to learn fences from; at most 16.");
+            "Peer name servers to learn fences from, host:port separated by semicolons; at most 16.");
     public static final ConfigKey<Long> PEER_POLL_MILLIS = number(
-            "peerPollIntervalMillis",
-            5_000,
-            100,
-            3_600_000,
-            Use.START,
-            "Milliseconds between questions to each of the peers.");
+            "peerPollIntervalMillis", 5_000, 100, 3_600_000, Use.START, "Milliseconds between polls of each peer.");
 
     private NameServerKeys() {}
 }

@@ -19,12 +19,13 @@ public final class ServerKeys {
     private static final long BUFFER = 1 << 30;
 
     public static final ConfigKey<String> ROCKETMQ_HOME =
-            text("rocketmqHome", "", Use.PLACE, "Home of the original; accepted, not needed.");
+            text("rocketmqHome", "", Use.PLACE, "Apache RocketMQ's home directory; accepted but not needed.");
     public static final ConfigKey<String> BLACK_LIST = text(
             "configBlackList",
             "configBlackList",
             Use.PLACE,
-            "Keys, separated by semicolons, that no update over the network may name; by default those of a server's files too.");
+            "Keys, separated by semicolons, that a run-time update must not name; by default also the"
+                    + " server's file paths.");
 
     // NettyServerConfig
     public static final ConfigKey<String> BIND_ADDRESS =
@@ -49,8 +50,8 @@ public final class ServerKeys {
             1,
             86_400,
             Use.START,
-            "Seconds without traffic after which a connection is closed; also what a peer may take for the answers that wait"
-                    + " for it, and a second more for each 64 KiB.");
+            "Idle timeout of a connection; also the time allowed for reading queued responses, plus one"
+                    + " second per 64 KiB.");
     public static final ConfigKey<Long> SEND_BUFFER =
             number("serverSocketSndBufSize", 0, 0, BUFFER, Use.START, "Bytes; 0 leaves it to the operating system.");
     public static final ConfigKey<Long> RECEIVE_BUFFER =
@@ -68,21 +69,27 @@ public final class ServerKeys {
             0,
             BUFFER,
             Use.START,
-            "Bytes queued for a peer at which reading from it goes on; both marks must be positive to count.");
+            "Bytes queued for a peer at which reading from it resumes; both marks must be positive to count.");
     public static final ConfigKey<Long> BACKLOG = number(
             "serverSocketBacklog",
             32_768,
             1,
             1 << 20,
             Use.START,
-            "Connections not yet accepted, capped by net.core.somaxconn; the original says 1024 and ignores the key.");
+            "Length of the accept queue, capped by net.core.somaxconn; Apache RocketMQ shows 1024 and"
+                    + " ignores the key.");
     public static final ConfigKey<Boolean> GRACEFUL = flag(
             "enableShutdownGracefully",
             false,
             Use.START,
-            "A stop first answers GO_AWAY for a while, so that peers move elsewhere.");
+            "Shutdown first responds with GO_AWAY, so that clients move to other servers.");
     public static final ConfigKey<Long> SHUTDOWN_SECONDS = number(
-            "shutdownWaitTimeSeconds", 30, 0, 3_600, Use.START, "Seconds for which a graceful stop answers GO_AWAY.");
+            "shutdownWaitTimeSeconds",
+            30,
+            0,
+            3_600,
+            Use.START,
+            "Seconds for which a graceful shutdown responds with GO_AWAY.");
 
     // TlsSystemConfig
     public static final ConfigKey<String> TLS_MODE = choice(
@@ -90,7 +97,7 @@ public final class ServerKeys {
             "permissive",
             List.of("disabled", "permissive", "enforcing"),
             Use.PLACE,
-            "Which of plain and TLS peers are served.");
+            "Accepts plaintext only, both, or TLS only.");
     public static final ConfigKey<String> TLS_FILE = path(
             "tls.config.file",
             "/etc/rocketmq/tls.properties",
@@ -114,13 +121,13 @@ public final class ServerKeys {
             "tls.enable",
             false,
             Use.PLACE,
-            "What this server sends by itself goes out with TLS; unless it is set, it does when tls.server.mode is enforcing.");
+            "Outbound connections use TLS; if unset, they do when tls.server.mode is enforcing.");
     public static final ConfigKey<String> TLS_CLIENT_KEY =
-            path("tls.client.keyPath", "", "PEM file with the private key that is shown to other servers.");
+            path("tls.client.keyPath", "", "PEM file with the private key for outbound connections.");
     public static final ConfigKey<String> TLS_CLIENT_PASSWORD =
             secret("tls.client.keyPassword", Use.PLACE, "Password of that private key; never shown.");
     public static final ConfigKey<String> TLS_CLIENT_CERTIFICATE =
-            path("tls.client.certPath", "", "PEM file with the certificate chain that is shown to other servers.");
+            path("tls.client.certPath", "", "PEM file with the certificate chain for outbound connections.");
     public static final ConfigKey<Boolean> TLS_AUTH_SERVER = flag(
             "tls.client.authServer",
             false,
@@ -139,7 +146,7 @@ public final class ServerKeys {
     public static final ConfigKey<Long> EVENT_LOOP_THREADS = number(
             "eventLoopThreads", 0, 0, THREADS, Use.START, "Event loops; 0 means half of the processors, one to four.");
     public static final ConfigKey<Long> MAX_CONNECTIONS =
-            number("maxConnections", 0, 0, 10_000_000, Use.START, "Connections in all; 0 means no limit.");
+            number("maxConnections", 0, 0, 10_000_000, Use.START, "Maximum number of connections; 0 means no limit.");
     public static final ConfigKey<Long> MAX_PER_PEER = number(
             "maxConnectionsPerPeer", 0, 0, 10_000_000, Use.START, "Connections from one address; 0 means no limit.");
     public static final ConfigKey<Long> MAX_REQUESTS_PER_PEER = number(
@@ -148,15 +155,15 @@ public final class ServerKeys {
             0,
             10_000_000,
             Use.START,
-            "Requests in a second from one address, over all its connections; what is beyond is answered SYSTEM_BUSY;"
-                    + " 0 means no limit.");
+            "Requests per second from one address, over all its connections; the excess gets SYSTEM_BUSY; 0"
+                    + " means no limit.");
     public static final ConfigKey<Long> MAX_BYTES_PER_PEER = number(
             "maxBytesPerSecondPerPeer",
             0,
             0,
             1L << 40,
             Use.START,
-            "Bytes in a second from one address, over all its connections, beyond which reading from it waits; at least"
+            "Bytes per second from one address, over all its connections, above which reads pause; at least"
                     + " 65536, or 0 for no limit.");
     public static final ConfigKey<Long> FRAME_LIMIT = number(
             "frameMaxLength", 16_777_216, 1_024, 1 << 28, Use.START, "Bytes of the largest frame that is accepted.");
@@ -165,7 +172,7 @@ public final class ServerKeys {
             "metricsAddress",
             "127.0.0.1",
             Use.PLACE,
-            "Local address of the HTTP endpoint for metrics and health; it asks nobody who they are.");
+            "Local address of the HTTP endpoint for metrics and health, which has no authentication.");
     public static final ConfigKey<Long> METRICS_PORT = number(
             "metricsPort",
             0,
@@ -181,56 +188,48 @@ public final class ServerKeys {
             0,
             3_600_000,
             Use.START,
-            "Milliseconds of silence after which a peer that is watched over is asked for a sign of life; 0 asks nobody.");
+            "Idle time after which a name server probes a broker, or a broker a consumer; 0 disables probes.");
     public static final ConfigKey<Long> LOSS_MILLIS = number(
             "lostHostMillis",
             10_000,
             0,
             3_600_000,
             Use.START,
-            "Milliseconds after which the operating system gives up on the host of such a peer (TCP keep-alive and user"
-                    + " timeout); at least 2000, or 0 to leave that to its own settings.");
+            "TCP keep-alive and user timeout for those connections; at least 2000, or 0 for the operating"
+                    + " system's settings.");
 
     public static final ConfigKey<String> CLIENT_ALLOW = text(
             "clientAllow",
             "*",
             Use.PLACE,
-            "Addresses and networks (CIDR), separated by semicolons, that may do what clients do; * for all.");
-    public static final ConfigKey<String> BROKER_ALLOW = text(
-            "brokerAllow",
-            "*",
-            Use.PLACE,
-            "Addresses and networks that may do what brokers do among servers; * for all.");
+            "Addresses and networks (CIDR), separated by semicolons, allowed on the client plane; * for all.");
+    public static final ConfigKey<String> BROKER_ALLOW =
+            text("brokerAllow", "*", Use.PLACE, "Addresses and networks allowed on the broker plane; * for all.");
     public static final ConfigKey<String> OPERATOR_ALLOW = text(
             "operatorAllow",
             "127.0.0.0/8;::1",
             Use.PLACE,
-            "Addresses and networks that may change things for others, such as topics and configuration; * for all, as in"
-                    + " the original.");
+            "Addresses and networks allowed on the operator plane; * for all, as in Apache RocketMQ.");
     public static final ConfigKey<String> PROXY_ALLOW = text(
             "proxyAllow",
             "*",
             Use.PLACE,
-            "Addresses and networks of the proxies that may announce for whom they speak (HAProxy protocol); * for all,"
-                    + " empty for none.");
+            "Addresses and networks that may send a PROXY protocol header; * for all, empty for none.");
     public static final ConfigKey<Boolean> CLIENT_SIGNED =
-            flag("clientSigned", false, Use.START, "What clients ask must be signed.");
+            flag("clientSigned", false, Use.START, "Requests on the client plane must be signed.");
     public static final ConfigKey<Boolean> BROKER_SIGNED =
-            flag("brokerSigned", false, Use.START, "What brokers say among servers must be signed.");
+            flag("brokerSigned", false, Use.START, "Requests on the broker plane must be signed.");
     public static final ConfigKey<Boolean> OPERATOR_SIGNED =
-            flag("operatorSigned", false, Use.START, "Requests that change things for others must be signed.");
+            flag("operatorSigned", false, Use.START, "Requests on the operator plane must be signed.");
     public static final ConfigKey<String> CLIENT_CERTIFICATES = text(
             "clientCertificates",
             "",
             Use.PLACE,
-            "Names, separated by semicolons, of which the TLS certificate of a client must have one.");
+            "TLS certificate names, separated by semicolons; the client plane requires one of them.");
     public static final ConfigKey<String> BROKER_CERTIFICATES =
-            text("brokerCertificates", "", Use.PLACE, "Names of which the certificate of a broker must have one.");
+            text("brokerCertificates", "", Use.PLACE, "TLS certificate names; the broker plane requires one of them.");
     public static final ConfigKey<String> OPERATOR_CERTIFICATES = text(
-            "operatorCertificates",
-            "",
-            Use.PLACE,
-            "Names of which the certificate of whoever changes things for others must have one.");
+            "operatorCertificates", "", Use.PLACE, "TLS certificate names; the operator plane requires one of them.");
     public static final ConfigKey<String> CREDENTIALS_FILE = path(
             "credentialsFile",
             "",
@@ -239,8 +238,7 @@ public final class ServerKeys {
             "peerAccessKey",
             "",
             Use.PLACE,
-            "Credential with which this server signs what it asks and answers other servers; in credentialsFile, and in that"
-                    + " of each of them.");
+            "Credential that signs this server's traffic to other servers; must be in the credentialsFile of each.");
 
     private ServerKeys() {}
 }
