@@ -49,7 +49,9 @@ final class Output {
     boolean add(ChannelHandlerContext ctx, Command command, @Nullable LentBody lent) {
         ByteBuf out = batch;
         if (out == null) {
-            out = ctx.alloc().directBuffer(batchHint);
+            // Growing the buffer for a large body would copy it.
+            int body = command.body().remaining();
+            out = ctx.alloc().directBuffer(body < batchHint ? batchHint : body + FIRST_BATCH);
             batch = out;
         }
         boolean fits = true;

@@ -18,7 +18,7 @@ public final class Found {
     private int bytes;
     private int messages;
     private long lastPhysical;
-    private int lastStart;
+
     private long lastEnd;
 
     Found(Status status, long next, long min, long max) {
@@ -95,21 +95,23 @@ public final class Found {
         return changed;
     }
 
-    /** Adds a record; records that touch become one buffer. The segment is retained already, and is let go of when known. */
+    /** Whether the last record is in this segment, which is therefore retained. */
+    boolean holds(Segment segment) {
+        return !held.isEmpty() && held.get(held.size() - 1) == segment;
+    }
+
+    /** Adds a record; adjacent records share one buffer. The caller has retained the segment unless this {@link #holds} it. */
     void add(Segment segment, long physical, int size) {
-        boolean known = !held.isEmpty() && held.get(held.size() - 1) == segment;
-        if (known) {
-            segment.release();
-        } else {
+        boolean known = holds(segment);
+        if (!known) {
             held.add(segment);
         }
-        int last = buffers.size() - 1;
-        int index = segment.index(physical);
         if (known && lastEnd == physical) {
-            buffers.set(last, segment.map().slice(lastStart, index + size - lastStart));
+            ByteBuffer last = buffers.get(buffers.size() - 1);
+            last.limit(last.limit() + size);
         } else {
-            buffers.add(segment.map().slice(index, size));
-            lastStart = index;
+            int index = segment.index(physical);
+            buffers.add(segment.map().slice(index, segment.size() - index).limit(size));
         }
         lastEnd = physical + size;
         lastPhysical = physical;

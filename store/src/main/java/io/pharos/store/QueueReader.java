@@ -170,7 +170,8 @@ final class QueueReader {
     private boolean add(Found found, QueueName queue, Entries entries, int i) throws IOException {
         long physical = entries.physical(i);
         Segment segment = log.segmentOf(physical);
-        if (segment == null || !segment.retain()) {
+        boolean held = segment != null && found.holds(segment);
+        if (segment == null || (!held && !segment.retain())) {
             return false;
         }
         boolean fromDisk = mayBeOnDisk(physical);
@@ -188,7 +189,7 @@ final class QueueReader {
                 damaged.met(queue, entries.offset(i), physical);
             }
         } finally {
-            if (!added) {
+            if (!added && !held) {
                 segment.release();
             }
         }

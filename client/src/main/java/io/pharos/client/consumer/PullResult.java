@@ -48,9 +48,9 @@ record PullResult(boolean moved, PullMessage.Answer offsets, List<PulledMessage>
             if (matches(record, queue.subscription.tags())) {
                 String origin =
                         retried ? MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC) : null;
-                // The copy keeps one retained message from retaining the whole response.
+
                 messages.add(new PulledMessage(
-                        record.copy(), origin == null ? source.topic() : namespace.unwrap(origin), source, 0));
+                        record, origin == null ? source.topic() : namespace.unwrap(origin), source, 0));
             }
         }
         return messages;

@@ -33,8 +33,9 @@ final class PulledMessage implements ReceivedMessage {
         this.localRetries = localRetries;
     }
 
+    /** The copy keeps a message that is retried for long from retaining its whole pull response. */
     PulledMessage retried() {
-        return new PulledMessage(record, topic, queue, localRetries + 1);
+        return new PulledMessage(record.copy(), topic, queue, localRetries + 1);
     }
 
     long physicalOffset() {

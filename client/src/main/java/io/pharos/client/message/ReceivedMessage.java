@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A message delivered to a consumer. Immutable. Applications may implement it in their tests. */
+/**
+ * A message delivered to a consumer. Immutable. Applications may implement it in their tests.
+ *
+ * <p>It shares memory with the other messages of its pull, up to 256 KiB. To keep a few for long, keep their {@link #body()}.
+ */
 public interface ReceivedMessage {
     /** The topic that the producer sent to, for a retried message too. */
     String topic();

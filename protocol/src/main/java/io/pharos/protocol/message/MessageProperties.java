@@ -41,6 +41,10 @@ public final class MessageProperties {
 
     /** The value of a property; null when it is absent or empty. The last of equal names counts, as in a map. */
     public static @Nullable String get(String properties, String name) {
+        // Most lookups are for a name that is absent, which one search settles.
+        if (!properties.contains(name)) {
+            return null;
+        }
         String found = null;
         int at = 0;
         while (at < properties.length()) {
