@@ -99,7 +99,7 @@ public final class ClientBuilder {
 
     /** Reports metrics, for example to {@code new MicrometerMetrics(registry)}. */
     public ClientBuilder metrics(ClientMetrics value) {
-        metrics = value;
+        metrics = new SafeMetrics(value);
         return this;
     }
 

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
@@ -53,6 +55,30 @@ class PollConsumerTest extends ClusterFixture {
         Command response = cluster.call(new PullMessage(
                 false, "bulk", "Bulk", 0, 0, 64, PullMessage.SUBSCRIPTION | flag, 0, 0, "*", 0, "TAG", maxBytes));
         return PullMessage.Answer.from(response.ext()).nextOffset();
+    }
+
+    @Test
+    void latestWithManualCommitsIsFixedByTheFirstMember() {
+        send(cluster.topic("Pinned", 1), 0, 2);
+        ConsumerBuilder builder = client.consumer("pinned")
+                .subscribe("Pinned")
+                .startFrom(StartPosition.LATEST)
+                .manualCommit();
+        builder.startPolling().close();
+        send("Pinned", 2, 4);
+        assertThat(pollText(builder.startPolling(), 2)).isEqualTo(numbers(2, 4));
+    }
+
+    @Test
+    void refusedPullsAreVisibleUntilTheySucceed() {
+        cluster.topic("Banned", 1);
+        client.consumer("banned").subscribe("Banned").startPolling().close();
+        cluster.call(new GroupForbidden("banned", "Banned", false));
+        PollConsumer consumer = client.consumer("banned").subscribe("Banned").startPolling();
+        await().untilAsserted(() ->
+                assertThat(consumer.fetchFailures().values()).singleElement().isInstanceOf(BrokerException.class));
+        cluster.call(new GroupForbidden("banned", "Banned", true));
+        await().until(() -> consumer.fetchFailures().isEmpty());
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.pharos.client.message.Compression;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.client.metrics.MicrometerMetrics;
 import io.pharos.client.producer.Producer;
 import io.pharos.testkit.TestPorts;
@@ -102,6 +103,20 @@ class ProducerTest extends ClusterFixture {
                 .matches(late ->
                         Duration.between(late.bornTime(), late.storeTime()).toMillis() >= 1000);
         assertThatThrownBy(() -> producer.send(Message.of(topic, "x"))).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void throwingMetricsDoNotAffectSends() {
+        ClientMetrics broken = new ClientMetrics() {
+            @Override
+            public void sent(String topic, int messages, long requestNanos) {
+                throw new IllegalStateException("broken");
+            }
+        };
+        PharosClient metered = cluster.client().metrics(broken).connect();
+        assertThat(metered.producer().start().sendAsync(Message.of(cluster.topic("Metered", 1), "x")))
+                .succeedsWithin(TIMEOUT);
+        metered.close();
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class SimulatedCluster implements Routes, Rpc {
     public Consumer<Call> brokers = call -> {};
 
     private final Map<String, Consumer<Route>> watchers = new HashMap<>();
-    private Route route = Route.MISSING;
+    private final Map<String, Route> routes = new HashMap<>();
 
     /** A request to a broker, whose address is its name. */
     public record Call(String broker, Request request, CompletableFuture<Command> response) {
@@ -60,8 +60,12 @@ public final class SimulatedCluster implements Routes, Rpc {
 
     /** Gives topic T one queue on each broker, with the broker's permission. */
     public void route(Map<String, Integer> permissions) {
-        route = Route.of(
-                "T",
+        route("T", permissions);
+    }
+
+    public void route(String topic, Map<String, Integer> permissions) {
+        Route route = Route.of(
+                topic,
                 new TopicRoute(
                         permissions.keySet().stream()
                                 .map(name -> new BrokerData("c", name, new TreeMap<>(Map.of(0L, name)), null, false))
@@ -72,7 +76,8 @@ public final class SimulatedCluster implements Routes, Rpc {
                         Map.of(),
                         null,
                         null));
-        watchers.getOrDefault("T", unused -> {}).accept(route);
+        routes.put(topic, route);
+        watchers.getOrDefault(topic, unused -> {}).accept(route);
     }
 
     public void advanceMillis(long millis) {
@@ -86,7 +91,7 @@ public final class SimulatedCluster implements Routes, Rpc {
     @Override
     public Scheduler.Cancellation watch(String topic, Consumer<Route> listener) {
         watchers.put(topic, listener);
-        return scheduler.schedule(Duration.ZERO, () -> listener.accept(topic.equals("T") ? route : Route.MISSING));
+        return scheduler.schedule(Duration.ZERO, () -> listener.accept(routes.getOrDefault(topic, Route.MISSING)));
     }
 
     @Override

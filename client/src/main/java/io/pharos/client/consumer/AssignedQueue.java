@@ -1,5 +1,6 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.error.PharosException;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.Subscription;
@@ -8,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The consumer's state of one queue. Guarded by the consumer's lock. */
 final class AssignedQueue {
@@ -40,6 +42,10 @@ final class AssignedQueue {
     boolean delayed;
     /** A pull, an offset lookup or the backoff after one is in progress. */
     boolean fetching;
+
+    /** Why the last pull or offset lookup failed; null if it succeeded. */
+    @Nullable
+    PharosException fetchFailure;
 
     long lastPullNanos;
     boolean locking;

@@ -39,15 +39,17 @@ final class Fetcher {
         }
         int halfShare = Math.max(1, context.settings.prefetchBytes() / context.queues.size() / 2);
         if (queue.pullOffset() == AssignedQueue.UNKNOWN) {
-            handle(queue, "offset lookup", offsets.startOffset(queue.id), offset -> {
+            handle(queue, "offset lookup", offsets.startOffset(queue), offset -> {
                 queue.seek(offset);
-                offsets.commitIfDue(queue);
+                offsets.commitStart(queue);
             });
         } else if (queue.bufferedBytes() < halfShare && queue.bufferedMessages() < MAX_BUFFERED_MESSAGES) {
+            // After a failure, an immediate response shows that the queue can be read again.
+            Duration wait = queue.fetchFailure == null ? LONG_POLL : Duration.ZERO;
             handle(
                     queue,
                     "pull",
-                    pull(queue, Math.min(halfShare, MAX_PULL_BYTES), LONG_POLL),
+                    pull(queue, Math.min(halfShare, MAX_PULL_BYTES), wait),
                     result -> pulled(queue, result));
         }
     }
@@ -149,9 +151,13 @@ final class Fetcher {
         queue.fetching = true;
         context.guard.when(
                 request,
-                value -> resume(queue, epoch, () -> onSuccess.accept(value)),
+                value -> resume(queue, epoch, () -> {
+                    queue.fetchFailure = null;
+                    onSuccess.accept(value);
+                }),
                 failure -> resume(queue, epoch, () -> {
                     queue.delayed = true;
+                    queue.fetchFailure = failure;
                     context.failed(name, failure);
                     context.client.routes().refresh(queue.id.topic());
                     backOff(queue);

@@ -30,22 +30,23 @@ final class Offsets {
         initialQueues.computeIfAbsent(topic, unused -> Set.copyOf(route.readable()));
     }
 
-    CompletableFuture<Long> startOffset(MessageQueue queue) {
-        StartPosition fallback = startPosition(queue);
+    CompletableFuture<Long> startOffset(AssignedQueue assigned) {
+        MessageQueue queue = assigned.id;
+        StartPosition fallback = startPosition(queue, assigned.delayed);
         return store.load(queue)
                 .thenCompose(stored -> stored.isPresent()
                         ? CompletableFuture.completedFuture(stored.getAsLong())
                         : lookUp(queue, fallback));
     }
 
-    private StartPosition startPosition(MessageQueue queue) {
+    private StartPosition startPosition(MessageQueue queue, boolean delayed) {
         if (queue.topic().equals(context.settings.retryTopic())) {
             return StartPosition.EARLIEST;
         }
-        // Producers may find a new queue before this consumer does. Its end would be after their messages.
-        boolean addedLater =
-                !initialQueues.getOrDefault(queue.topic(), Set.of()).contains(queue);
-        return addedLater && context.settings.start() == StartPosition.LATEST
+        // The end of a queue that was absent or unreachable at startup may be after messages sent since.
+        boolean late =
+                delayed || !initialQueues.getOrDefault(queue.topic(), Set.of()).contains(queue);
+        return late && context.settings.start() == StartPosition.LATEST
                 ? StartPosition.at(Instant.ofEpochMilli(context.startMillis).minus(MAX_CLOCK_SKEW))
                 : context.settings.start();
     }
@@ -57,15 +58,24 @@ final class Offsets {
                         Math.max(0, GetMaxOffset.Answer.from(response.ext()).offset()));
     }
 
+    /** Stores where a queue starts. With manual commits that matters only for an end that the next owner would look up anew. */
+    void commitStart(AssignedQueue queue) {
+        if (context.settings.autoCommit() || context.settings.start() == StartPosition.LATEST) {
+            commitInBackground(queue);
+        }
+    }
+
     /** The periodic commit. */
     void commitIfDue(AssignedQueue queue) {
         boolean due = !isCommitted(queue) || context.nowNanos() - queue.committedNanos >= RECOMMIT_NANOS;
         if (due && context.settings.autoCommit() && !queue.revoked && queue.lastCommit.isDone()) {
-            context.guard.when(
-                    commit(queue, queue.consumedOffset()),
-                    done -> {},
-                    failure -> context.failed("offset commit", failure));
+            commitInBackground(queue);
         }
+    }
+
+    private void commitInBackground(AssignedQueue queue) {
+        context.guard.when(
+                commit(queue, queue.consumedOffset()), done -> {}, failure -> context.failed("offset commit", failure));
     }
 
     /** Spares idle queues a request, so that their broker need not be up. */
@@ -80,7 +90,7 @@ final class Offsets {
     /** Commits after the queue's previous commit has ended, so that the two cannot be reordered. */
     CompletableFuture<?> commit(AssignedQueue queue, long offset) {
         if (offset == AssignedQueue.UNKNOWN || !QueueLocks.mayConsume(context, queue)) {
-            return CompletableFuture.completedFuture(null);
+            return queue.lastCommit.handle((done, failure) -> offset);
         }
         queue.committedOffset = offset;
         queue.committedNanos = context.nowNanos();

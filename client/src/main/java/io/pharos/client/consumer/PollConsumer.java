@@ -1,6 +1,7 @@
 package io.pharos.client.consumer;
 
 import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.message.ReceivedMessage;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -83,6 +85,17 @@ public final class PollConsumer implements AutoCloseable {
     /** The queues assigned to this consumer now. */
     public List<MessageQueue> assignment() {
         return context.guard.get(member.assignment::current);
+    }
+
+    /** The queues whose last fetch failed, with the cause. They are retried; meanwhile an empty poll does not mean an empty topic. */
+    public Map<MessageQueue, PharosException> fetchFailures() {
+        Map<MessageQueue, PharosException> failures = new TreeMap<>();
+        context.guard.run(() -> context.queues.forEach((id, queue) -> {
+            if (queue.fetchFailure != null) {
+                failures.put(context.client.namespace().unwrap(id), queue.fetchFailure);
+            }
+        }));
+        return failures;
     }
 
     /** The next poll resumes at this offset. The broker corrects an offset outside the queue. */

@@ -70,15 +70,6 @@ public record Route(
                 .toList();
     }
 
-    /** The route that a topic will have once brokers create it from this template topic. */
-    public Route asTemplateFor(String topic, int queuesPerBroker) {
-        List<MessageQueue> queues = writable.stream()
-                .filter(queue -> queue.queueId() < queuesPerBroker)
-                .map(queue -> new MessageQueue(topic, queue.brokerName(), queue.queueId()))
-                .toList();
-        return new Route(queues, List.of(), List.of(), brokers, false);
-    }
-
     public boolean exists() {
         return !brokers.isEmpty();
     }

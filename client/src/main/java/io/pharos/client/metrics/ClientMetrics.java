@@ -1,6 +1,6 @@
 package io.pharos.client.metrics;
 
-/** Receives the client's measurements. Called on the client's threads: methods must be thread-safe, and must not block or throw. */
+/** Receives the client's measurements. Called on the client's threads: methods must be thread-safe, and must not block. */
 public interface ClientMetrics {
     /** Records nothing. */
     ClientMetrics NONE = new ClientMetrics() {};

@@ -2,8 +2,8 @@ package io.pharos.client.producer;
 
 import io.pharos.client.error.PharosException;
 import io.pharos.client.message.SendReceipt;
-import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +24,8 @@ final class PendingSend {
     boolean solo;
     /** Its outcome is decided, although a request with it may still be in flight. */
     boolean finished;
-    /** The name of the broker, for each rejection. */
-    List<String> rejectedBy = List.of();
+    /** The names of the brokers that have rejected it. */
+    Set<String> rejectedBy = Set.of();
 
     @Nullable
     SendReceipt receipt;

@@ -34,7 +34,8 @@ final class TopicSender {
     /** The resolution of deadlines and retries. The timer runs only while messages are pending. */
     private static final Duration TICK = Duration.ofMillis(100);
 
-    private static final int MIN_REJECTIONS = 3;
+    /** A rejection may come from a stale route, so it is final only once there was time to refresh that. */
+    private static final long ROUTE_REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final String topic;
     private final String wireTopic;
@@ -43,6 +44,7 @@ final class TopicSender {
     private final Rpc rpc;
     private final Completions completions;
     private final Guard guard;
+    private final TopicCreation creation;
     private final Lane unordered = new Lane();
     private final OrderedLanes ordered = new OrderedLanes();
     private final QueueSelector selector = new QueueSelector();
@@ -51,7 +53,7 @@ final class TopicSender {
 
     private @Nullable Route route;
     private @Nullable PharosException lastFailure;
-    private boolean topicExists;
+
     private boolean ticking;
     private int pending;
 
@@ -63,6 +65,7 @@ final class TopicSender {
         this.completions = completions;
         wireTopic = Arguments.topic(context.namespace().wrap(topic));
         guard = new Guard(context.scheduler());
+        creation = new TopicCreation(wireTopic);
     }
 
     void add(PendingSend send) {
@@ -97,16 +100,11 @@ final class TopicSender {
     }
 
     private void routeChanged(Route update) {
-        topicExists = update.exists();
-        if (topicExists || !settings.autoCreateTopics()) {
-            use(update);
-            return;
+        if (update.exists() || !settings.autoCreateTopics()) {
+            use(creation.routeChanged(update));
+        } else {
+            watch(Batch.TEMPLATE_TOPIC, template -> use(creation.templateChanged(template)));
         }
-        watch(Batch.TEMPLATE_TOPIC, template -> {
-            if (!topicExists) {
-                use(template.asTemplateFor(wireTopic, Batch.NEW_TOPIC_QUEUES));
-            }
-        });
     }
 
     private void use(Route update) {
@@ -216,9 +214,10 @@ final class TopicSender {
 
     /** Returns whether every broker that could store the message has rejected it. */
     private boolean recordRejection(PendingSend send, Batch batch) {
-        send.rejectedBy = new ArrayList<>(send.rejectedBy);
+        send.rejectedBy = new HashSet<>(send.rejectedBy);
         send.rejectedBy.add(batch.queue.brokerName());
-        return send.rejectedBy.size() >= MIN_REJECTIONS && send.rejectedBy.containsAll(candidates(batch));
+        return batch.startNanos - send.startNanos >= ROUTE_REFRESH_NANOS
+                && send.rejectedBy.containsAll(candidates(batch));
     }
 
     private void scheduleTick() {
@@ -234,7 +233,7 @@ final class TopicSender {
         long now = context.clock().monotonicNanos();
         if (route != null) {
             ordered.update(route, now);
-            if (!topicExists || route.writable().isEmpty()) {
+            if (!creation.topicExists() || route.writable().isEmpty()) {
                 context.routes().refresh(wireTopic);
             }
         }

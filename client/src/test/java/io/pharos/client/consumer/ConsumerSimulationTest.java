@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.client.SimulatedCluster;
 import io.pharos.client.SimulatedCluster.Call;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
+import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.SearchOffsetByTimestamp;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
@@ -37,6 +39,7 @@ class ConsumerSimulationTest {
             new ConsumerBuilder(cluster.context(), "g")
                     .subscribe("T")
                     .prefetchBytes(20_000)
+                    .startFrom(StartPosition.LATEST)
                     .settings(ConsumerSettings.Mode.ORDERED));
     private final Retries retries =
             new Retries(member.context, member.assignment, new Retries.Policy(0, 0, Duration.ofSeconds(1)));
@@ -62,6 +65,9 @@ class ConsumerSimulationTest {
         }
         if (request instanceof UpdateConsumerOffset commit) {
             storedOffset = commit.commitOffset();
+        }
+        if (request instanceof QueryConsumerOffset && storedOffset < 0) {
+            return Reply.failed(ResponseCode.QUERY_NOT_FOUND, "none");
         }
         if (request instanceof PullMessage pull) {
             if (resetTo >= 0) {
@@ -104,6 +110,17 @@ class ConsumerSimulationTest {
         assertThat(offsetAfter(5000)).isEmpty();
         failing.clear();
         assertThat(offsetAfter(500)).contains(5L);
+    }
+
+    @Test
+    void latestIsLookedUpByTimeWhenTheBrokerWasUnreachableAtStartup() {
+        storedOffset = -1;
+        failing.add(QueryConsumerOffset.class);
+        cluster.advanceMillis(5000);
+        failing.clear();
+        cluster.advanceMillis(500);
+        assertThat(cluster.calls(GetMaxOffset.class)).isEmpty();
+        assertThat(cluster.calls(SearchOffsetByTimestamp.class)).hasSize(1);
     }
 
     @Test

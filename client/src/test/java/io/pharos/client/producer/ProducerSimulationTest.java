@@ -115,10 +115,10 @@ class ProducerSimulationTest {
         cluster.route(Map.of("a", 6));
         cluster.brokers = call -> call.respond(Reply.failed(code, "no"));
         CompletableFuture<SendReceipt> sent = send(PLAIN);
-        cluster.advanceMillis(500);
+        cluster.advanceMillis(1500);
 
         assertThat(sent).failsWithin(CALLBACK).withThrowableThat().withCauseInstanceOf(BrokerException.class);
-        assertThat(cluster.calls(SendMessage.class)).hasSize(code == 16 ? 3 : 1);
+        assertThat(cluster.calls(SendMessage.class)).hasSize(code == 16 ? 11 : 1);
     }
 
     @Test
@@ -183,6 +183,18 @@ class ProducerSimulationTest {
                 .collect(Collectors.groupingBy(number -> number % 7))
                 .values()
                 .forEach(ofKey -> assertThat(ofKey).isSorted());
+    }
+
+    @Test
+    void newTopicKeepsTheTemplatesBrokersUntilEachHasCreatedIt() {
+        Message keyed = PLAIN.withOrderingKey("1");
+        cluster.brokers = call -> call.respond(STORED);
+        cluster.route("TBW102", Map.of("a", 7, "b", 7));
+        assertThat(brokerOf(send(PLAIN.withOrderingKey("0")))).isEqualTo("a");
+        cluster.route(Map.of("a", 6));
+        assertThat(brokerOf(send(keyed))).isEqualTo("b");
+        cluster.route(Map.of("a", 6, "b", 4));
+        assertThat(brokerOf(send(keyed))).isEqualTo("a");
     }
 
     @Test

@@ -6,7 +6,10 @@ import io.pharos.app.internal.cli.Terminal;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.CorruptMessageException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.ReceivedMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +17,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +46,10 @@ public final class ConsumeCommand extends MessagingCommand {
             description = "Where to start, unless the group has an offset. Default: earliest.")
     private StartPosition from = StartPosition.EARLIEST;
 
-    @Option(names = "--tag", paramLabel = "TAGS", description = "Only these tags, such as 'paid || shipped'.")
+    @Option(
+            names = "--tag",
+            paramLabel = "TAGS",
+            description = "Only these tags, such as 'paid || shipped'. A group skips the others for good.")
     private String tags = "*";
 
     @Option(names = "--count", paramLabel = "N", description = "Exits after N messages. Default: runs until Ctrl-C.")
@@ -82,21 +89,41 @@ public final class ConsumeCommand extends MessagingCommand {
                 .manualCommit()
                 .startPolling();
         long remaining = count;
+        boolean retrying = false;
         while (remaining > 0) {
             List<ReceivedMessage> messages =
-                    consumer.poll(idle == null ? Duration.ofHours(1) : idle, (int) Math.min(remaining, MAX_POLL));
+                    consumer.poll(idle == null ? Duration.ofSeconds(1) : idle, (int) Math.min(remaining, MAX_POLL));
             messages.forEach(this::print);
             if (commandLine().getOut().checkError()) {
                 return group == null ? DONE : fail("standard output is closed; the last messages were not committed");
             }
-            // Ctrl-C may come at any time, so each printed batch is committed at once.
-            consumer.commit();
+            Optional<PharosException> unread =
+                    consumer.fetchFailures().values().stream().findFirst();
             if (messages.isEmpty() && idle != null) {
+                if (unread.isPresent()) {
+                    return fail("some queues were not read: " + unread.get().getMessage());
+                }
                 break;
             }
+            // Ctrl-C may come at any time, so each printed batch is committed at once.
+            Optional<PharosException> problem = tryCommit(consumer).or(() -> unread);
+            if (problem.isPresent() && !retrying) {
+                output().notice("retrying: " + problem.get().getMessage());
+            }
+            retrying = problem.isPresent();
             remaining -= messages.size();
         }
+        consumer.commit();
         return corrupt ? FAILED : DONE;
+    }
+
+    private static Optional<PharosException> tryCommit(PollConsumer consumer) {
+        try {
+            consumer.commit();
+            return Optional.empty();
+        } catch (BrokerException | UnavailableException failure) {
+            return Optional.of(failure);
+        }
     }
 
     private void print(ReceivedMessage message) {

@@ -28,6 +28,7 @@ abstract class LoadCommand extends MessagingCommand {
     final Clock clock = Clock.system();
     private final Histogram latencyMicros = new Histogram(3);
     private long startNanos;
+    private long messages;
     private long bytes;
     private long failed;
 
@@ -77,8 +78,14 @@ abstract class LoadCommand extends MessagingCommand {
         return due;
     }
 
-    final synchronized void succeeded(int bodyBytes, long latencyNanos) {
+    /** Counts a message without recording its latency. */
+    final synchronized void count(int bodyBytes) {
+        messages++;
         bytes += bodyBytes;
+    }
+
+    final synchronized void succeeded(int bodyBytes, long latencyNanos) {
+        count(bodyBytes);
         latencyMicros.recordValue(Math.max(0, latencyNanos / 1000));
     }
 
@@ -90,9 +97,9 @@ abstract class LoadCommand extends MessagingCommand {
 
     private synchronized int report() {
         double elapsed = (clock.monotonicNanos() - startNanos) / NANOS_PER_SECOND;
-        long messages = latencyMicros.getTotalCount();
-        Latency latency =
-                messages == 0 ? null : new Latency(millis(50), millis(90), millis(99), millis(99.9), millis(100));
+        Latency latency = latencyMicros.getTotalCount() == 0
+                ? null
+                : new Latency(millis(50), millis(90), millis(99), millis(99.9), millis(100));
         Report report = new Report(messages, failed, elapsed, messages / elapsed, bytes / elapsed / (1 << 20), latency);
         if (output().isJson()) {
             output().json(report);

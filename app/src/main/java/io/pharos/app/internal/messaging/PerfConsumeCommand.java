@@ -51,5 +51,6 @@ final class PerfConsumeCommand extends LoadCommand {
             received += messages.size();
             awaitTurn(received);
         }
+        consumer.fetchFailures().values().forEach(this::failed);
     }
 }

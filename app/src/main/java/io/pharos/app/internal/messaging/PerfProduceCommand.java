@@ -26,9 +26,8 @@ final class PerfProduceCommand extends LoadCommand {
         Message message = Message.of(topic(), body);
         Producer producer = producer(client).start();
         // The first send connects and may create the topic. If it fails, there is nothing to measure.
-        long connecting = clock.monotonicNanos();
         producer.send(message);
-        succeeded(size, clock.monotonicNanos() - connecting);
+        count(size);
         begin();
         Semaphore window = new Semaphore(inFlight);
         for (long index = 1; ; index++) {

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "produce", description = "Sends a message, or one for each line of standard input.")
 public final class ProduceCommand extends MessagingCommand {
     private static final int MAX_BODY_BYTES = 4 << 20;
+    private static final int MAX_BUFFERED_BYTES = 512 << 10;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Created if it is missing and the brokers allow it.")
     private String topic = "";
@@ -90,6 +91,10 @@ public final class ProduceCommand extends MessagingCommand {
                     empty++;
                 } else {
                     sendLine(producer, line, count);
+                    // Lines must not use up their deadline in the buffer. Each delayed line takes a round trip.
+                    if (delayLevel > 0 || producer.bufferedBytes() > MAX_BUFFERED_BYTES) {
+                        producer.flush();
+                    }
                 }
             }
         } catch (IOException unreadable) {
