@@ -230,7 +230,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     void answered(RequestRun run, Reply reply) {
         waiting.answered(run.weight());
         if (throttle != null) {
-            throttle.addInProgress(-run.weight());
+            throttle.addInProgress(-run.bodyBytes());
         }
         long took = shared.clock().monotonicNanos() - run.startNanos();
         shared.observer().answered(run.code(), reply.code(), run.isOneWay(), took);
@@ -348,7 +348,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     private void begin(RequestRun run) {
         if (throttle != null) {
-            throttle.addInProgress(run.weight());
+            throttle.addInProgress(run.bodyBytes());
             throttle.release();
         }
         inFlight++;

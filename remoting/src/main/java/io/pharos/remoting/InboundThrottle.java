@@ -14,6 +14,9 @@ final class InboundThrottle {
     /** Longer than the 3 s send timeout of Apache RocketMQ's producers. */
     private static final long PERMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Each time this much has arrived, the timeout starts again, so that a sender on a slow link can finish. */
+    private static final int MIN_PROGRESS_BYTES = 256 * 1024;
+
     private final InboundLimiter limiter;
     private final ConnectionHandler connection;
     private final Channel channel;
@@ -21,7 +24,8 @@ final class InboundThrottle {
     private InboundLimiter.@Nullable Permit permit;
     private long lastRequest;
     private boolean paused;
-    private long grantedNanos;
+    private long progressNanos;
+    private int missingAtProgress;
 
     InboundThrottle(InboundLimiter limiter, ConnectionHandler connection, Channel channel, Shared shared) {
         this.limiter = limiter;
@@ -39,8 +43,12 @@ final class InboundThrottle {
         if (missingBytes > 0 && permit == null && limiter.isUnderPressure()) {
             long request = ++lastRequest;
             permit = new InboundLimiter.Permit(missingBytes, () -> granted(request));
+            missingAtProgress = missingBytes;
             limiter.request(permit);
             setPaused(true);
+        } else if (permit != null && missingAtProgress - missingBytes >= MIN_PROGRESS_BYTES) {
+            missingAtProgress = missingBytes;
+            progressNanos = shared.clock().monotonicNanos();
         }
     }
 
@@ -58,9 +66,9 @@ final class InboundThrottle {
         }
     }
 
-    /** Closes a connection that keeps others waiting because it does not complete its frame. */
+    /** Closes a connection that keeps others waiting because its frame makes too little progress. */
     void closeIfStalled(long nowNanos) {
-        if (permit != null && !paused && nowNanos - grantedNanos > PERMIT_TIMEOUT_NANOS && limiter.hasWaiters()) {
+        if (permit != null && !paused && nowNanos - progressNanos > PERMIT_TIMEOUT_NANOS && limiter.hasWaiters()) {
             if (shared.noise().allows()) {
                 LOG.warn(
                         "slow sender closed, its incomplete frame blocked other connections peer=[{}]",
@@ -74,7 +82,7 @@ final class InboundThrottle {
         try {
             channel.eventLoop().execute(() -> {
                 if (request == lastRequest) {
-                    grantedNanos = shared.clock().monotonicNanos();
+                    progressNanos = shared.clock().monotonicNanos();
                     setPaused(false);
                 }
             });

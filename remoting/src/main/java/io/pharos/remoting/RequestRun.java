@@ -16,6 +16,7 @@ final class RequestRun implements Consumer<Reply> {
     private final boolean oneWay;
     private final long startNanos;
     private final int weight;
+    private final int bodyBytes;
     private final boolean mayWait;
 
     /**
@@ -40,6 +41,7 @@ final class RequestRun implements Consumer<Reply> {
         this.oneWay = command.isOneWay();
         this.startNanos = startNanos;
         this.weight = weight;
+        this.bodyBytes = command.body().remaining();
         this.mayWait = mayWait;
     }
 
@@ -76,6 +78,11 @@ final class RequestRun implements Consumer<Reply> {
 
     int weight() {
         return weight;
+    }
+
+    /** What counts for back-pressure. Headers do not, or long polls with large subscriptions would block sends. */
+    int bodyBytes() {
+        return bodyBytes;
     }
 
     boolean mayWait() {

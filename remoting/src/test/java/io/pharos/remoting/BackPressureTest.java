@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -69,6 +72,62 @@ class BackPressureTest {
                 return !rig.heard.closed.isEmpty();
             });
             assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW);
+        }
+    }
+
+    @Test
+    void keepsASlowSenderThatMakesProgress() throws Exception {
+        ManualClock clock = new ManualClock();
+        ManualScheduler scheduler = new ManualScheduler(clock);
+        byte[] frame = Raw.withBody(Raw.echo(1), 7 * BODY / 2);
+        try (Rig rig = rig(clock, scheduler);
+                Raw slow = new Raw(rig.server.port());
+                Raw waiting = new Raw(rig.server.port())) {
+            int sent = 3 * BODY / 2;
+            slow.send(Arrays.copyOf(frame, sent));
+            awaitReads(rig);
+            var served = senders.submit(() -> {
+                waiting.send(Raw.withBody(Raw.echo(2), BODY));
+                return waiting.read().code();
+            });
+            for (; sent < frame.length; sent += BODY / 2) {
+                scheduler.advance(Duration.ofSeconds(2));
+                slow.send(Arrays.copyOfRange(frame, sent, Math.min(frame.length, sent + BODY / 2)));
+                awaitReads(rig);
+            }
+            assertThat(slow.read().code()).isZero();
+            assertThat(served.get()).isZero();
+        }
+    }
+
+    /** Gives the event loops enough turns to read what was sent. */
+    private static void awaitReads(Rig rig) throws Exception {
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<Boolean> turn = new CompletableFuture<>();
+            rig.server.afterTurn(() -> turn.complete(true));
+            turn.get();
+        }
+    }
+
+    @Test
+    void longPollsWithLargeHeadersDoNotBlockSends() throws Exception {
+        ManualClock clock = new ManualClock();
+        byte[] header = ("{\"code\":" + Ping.SLOW + ",\"extFields\":{\"tags\":\"" + "t".repeat(BODY / 2) + "\"}}")
+                .getBytes(StandardCharsets.US_ASCII);
+        try (Rig rig = rig(clock, new ManualScheduler(clock));
+                Raw peer = new Raw(rig.server.port())) {
+            var unused = senders.submit(() -> {
+                for (int i = 0; i < 3; i++) {
+                    peer.send(ByteBuffer.allocate(8)
+                            .putInt(4 + header.length)
+                            .putInt(header.length)
+                            .array());
+                    peer.send(header);
+                }
+                peer.send(Raw.withBody(Raw.echo(7), BODY));
+                return peer;
+            });
+            assertThat(peer.read().opaque()).isEqualTo(7);
         }
     }
 
