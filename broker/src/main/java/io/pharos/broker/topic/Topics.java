@@ -346,19 +346,25 @@ public final class Topics {
                 if (!after.equals(before)) {
                     changed.put(topic.name(), after);
                     changes.add(new Change(before, after));
-                    if (before != null && (before.permission() & ~after.permission() & Permission.WRITE) != 0) {
-                        readOnlySince.put(topic.name(), clock.monotonicNanos());
-                    }
                 }
             }
             if (changes.isEmpty()) {
                 return changes;
             }
             approval.accept(changes);
+            wanted.forEach(this::startGraceIfLosingWrite);
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         tell(wanted.stream().map(TopicConfig::name).distinct().toList());
         return changes;
+    }
+
+    /** Compares with the table in force, because one request can name a topic twice. */
+    private void startGraceIfLosingWrite(TopicConfig next) {
+        TopicConfig current = find(next.name());
+        if (current != null && (current.permission() & ~next.permission() & Permission.WRITE) != 0) {
+            readOnlySince.put(next.name(), clock.monotonicNanos());
+        }
     }
 
     /**

@@ -52,6 +52,23 @@ class TopicsTest {
     }
 
     @Test
+    void aRefusedChangeDoesNotReopenAReadOnlyTopic() {
+        Duration grace = Duration.ofSeconds(30);
+        TopicConfig readOnly = topic("A", 1, 4, Map.of());
+        topics.putAll(List.of(topic("A", 1)));
+        topics.putAll(List.of(readOnly));
+        assertThat(topics.becameReadOnlyWithin("A", grace)).isTrue();
+        clock.advance(grace);
+
+        assertThatThrownBy(() -> topics.putAll(List.of(topic("A", 1), readOnly), changes -> {
+                    throw new RequestFailed(16, "not an operator");
+                }))
+                .isInstanceOf(RequestFailed.class);
+
+        assertThat(topics.becameReadOnlyWithin("A", grace)).isFalse();
+    }
+
+    @Test
     void aBrokerHasItsOwnTopicsFromTheStart() throws IOException {
         assertThat(topics.systemTopics())
                 .contains("TBW102", "BenchmarkTest", "SELF_TEST_TOPIC", "c", "b", "TRACE", "c_REPLY_TOPIC");
