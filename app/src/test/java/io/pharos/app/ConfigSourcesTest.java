@@ -29,7 +29,7 @@ class ConfigSourcesTest {
             diskMaxUsedSpaceRatio=99            | diskMaxUsedSpaceRatio=95            | using 95
             fileReservedTime=48 # two days      | fileReservedTime=48                 | a line of its own
             cleanFileForciblyEnable=no          | cleanFileForciblyEnable=false       | using false
-            fileReservedTime=48h                | fileReservedTime=72                 | using the default, 72
+            maxMsgsNumBatch=many                | maxMsgsNumBatch=64                  | using the default, 64
             flushDiskType=SYNC_FLUSH # safe     | flushDiskType=SYNC_FLUSH            | a line of its own
             flushDiskType=sync_flush            | flushDiskType=SYNC_FLUSH            | using SYNC_FLUSH
             deleteWhen=05 # at night            | deleteWhen=05                       | a line of its own

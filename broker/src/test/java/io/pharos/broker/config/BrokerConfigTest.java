@@ -190,6 +190,22 @@ class BrokerConfigTest {
         assertThat(apart.place(BrokerKeys.STORE_PATH_COMMIT_LOG)).isEqualTo(Path.of("/fast/log"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "fileReservedTime,720h",
+        "fileReservedTime,-1",
+        "flushDiskType,SYNC",
+        "brokerRole,REPLICA",
+        "brokerPermission,R"
+    })
+    void retentionDurabilityAndWriteAccessAreNeverGuessed(String key, String value) throws Exception {
+        Path file = Files.writeString(folder.resolve("broker.conf"), key + "=" + value);
+
+        assertThatThrownBy(() -> BrokerConfig.reader().file(file).build())
+                .isInstanceOf(InvalidConfig.class)
+                .hasMessageContaining(key + "=[" + value + "]");
+    }
+
     @Test
     void anOperatorsFileOfTheOriginalStartsAndSaysWhatHasNoEffect() throws Exception {
         // The file that comes with the original, and what is commonly added to it.

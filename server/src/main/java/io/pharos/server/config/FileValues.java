@@ -20,6 +20,10 @@ final class FileValues {
             ServerKeys.BROKER_SIGNED,
             ServerKeys.OPERATOR_SIGNED);
 
+    /** The defaults of these broker keys could delete messages early, skip flushes or accept unwanted writes. */
+    private static final Set<String> NO_FALLBACK =
+            Set.of("fileReservedTime", "flushDiskType", "brokerRole", "brokerPermission");
+
     private FileValues() {}
 
     /** Returns the value to parse, which can still be invalid for a key that is never guessed; null to skip the entry. */
@@ -38,6 +42,10 @@ final class FileValues {
             return key.parse(value).toString();
         } catch (IllegalArgumentException invalid) {
             String nearest = key.nearestValid(value);
+            // A negative number often means "unlimited", the opposite of the nearest bound.
+            if (NO_FALLBACK.contains(key.name()) && !value.isEmpty() && (nearest == null || value.startsWith("-"))) {
+                return value;
+            }
             warn.accept("[" + Quoted.bounded(value) + "] is not " + key.range() + "; using "
                     + (nearest == null ? "the default, " + key.defaultValue() : nearest));
             return nearest;
