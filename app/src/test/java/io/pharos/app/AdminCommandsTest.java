@@ -225,7 +225,7 @@ class AdminCommandsTest {
                 "1|drain broker-a --ignore-group biling -y|did you mean 'billing'?",
                 "1|config set fileReserveTime=1 -y|did you mean 'fileReservedTime'?",
                 "1|topic list -c DefaultClustr|did you mean 'DefaultCluster'?",
-                "2|topic descibe|did you mean 'describe'?",
+                "2|topic lsit|did you mean 'list'?",
                 "2|drain broker-a --handovr|did you mean '--handover'?",
                 "2|topic create a/b|a/b",
                 "2|topic create t -q 0|must be 1 to 65535",

@@ -11,7 +11,7 @@ public final class NearestName {
 
     private NearestName() {}
 
-    /** The known name with the fewest edits, if they are at most a third of its letters. Case does not count. */
+    /** The known name with the fewest edits, if they are at most a third of its letters, rounded up. Case does not count. */
     public static Optional<String> of(String unknown, Collection<String> known) {
         if (unknown.length() > MAX_CHARS) {
             return Optional.empty();
@@ -19,7 +19,7 @@ public final class NearestName {
         String wanted = unknown.toLowerCase(Locale.ROOT);
         return known.stream()
                 .map(name -> new Candidate(name, edits(wanted, name.toLowerCase(Locale.ROOT))))
-                .filter(candidate -> candidate.edits <= Math.max(1, candidate.name.length() / 3))
+                .filter(candidate -> candidate.edits <= (candidate.name.length() + 2) / 3)
                 .min(Comparator.comparingInt(Candidate::edits).thenComparing(Candidate::name))
                 .map(Candidate::name);
     }

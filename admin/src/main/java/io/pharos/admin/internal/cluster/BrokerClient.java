@@ -3,7 +3,9 @@ package io.pharos.admin.internal.cluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateGroups;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.CreateTopics;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllTopicConfig;
@@ -153,7 +155,25 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     /** The same with another retry limit. */
     public void putGroup(GroupConfig group, int maxRetries) {
-        call(new CreateGroup(new GroupConfig(
+        call(new CreateGroup(asUpdate(group, maxRetries)));
+    }
+
+    /** Like {@link #putTopic}, in one request. Apache RocketMQ 4.9 does not support it. */
+    public void putTopics(List<TopicConfig> topics) {
+        call(new CreateTopics(topics.stream()
+                .map(topic -> topic.withAttributes(additions(topic.attributes())))
+                .toList()));
+    }
+
+    /** The same for groups. */
+    public void putGroups(List<GroupConfig> groups) {
+        call(new CreateGroups(groups.stream()
+                .map(group -> asUpdate(group, group.retryMaxTimes()))
+                .toList()));
+    }
+
+    private static GroupConfig asUpdate(GroupConfig group, int maxRetries) {
+        return new GroupConfig(
                 group.name(),
                 group.consumeEnable(),
                 group.consumeFromMinEnable(),
@@ -167,7 +187,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 group.groupSysFlag(),
                 group.consumeTimeoutMinute(),
                 additions(group.attributes()),
-                group.others())));
+                group.others());
     }
 
     private static Map<String, String> additions(Map<String, String> attributes) {

@@ -1,7 +1,5 @@
 package io.pharos.admin.internal.drain;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
@@ -26,6 +24,9 @@ import java.util.function.Consumer;
 
 /** Prepares a broker to replace another. Topics, groups and offsets that the target already has stay as they are. */
 public final class MetadataCopy {
+    /** A broker rewrites its whole table for each request. */
+    private static final int BATCH = 500;
+
     private final BrokerClient source;
     private final BrokerClient target;
     private final List<Outcome> failures = new ArrayList<>();
@@ -64,28 +65,42 @@ public final class MetadataCopy {
                     new Copied(List.copyOf(topics.keySet()), List.copyOf(groups.keySet()), differing), List.of());
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
-        List<String> createdGroups = createAll(groups, target::putGroup);
-        List<String> createdTopics = createAll(topics, target::putTopic);
+        List<String> createdGroups = createAll(groups, target::putGroups, target::putGroup);
+        List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
         copySubscriptionState(groupTable);
         return new Partial<>(new Copied(createdTopics, createdGroups, differing), failures);
     }
 
-    private <T> List<String> createAll(Map<String, T> configs, Consumer<T> create) {
-        Map<String, Optional<String>> errors = target.client().map(configs.keySet(), name -> {
-            try {
-                create.accept(requireNonNull(configs.get(name)));
-                return Optional.empty();
-            } catch (AdminException failure) {
-                if (failure.kind() == AdminException.Kind.UNREACHABLE || failure.hasCode(ResponseCode.NO_PERMISSION)) {
-                    throw failure;
-                }
-                return Optional.of(failure.getMessage());
-            }
-        });
+    private <T> List<String> createAll(Map<String, T> configs, Consumer<List<T>> createBatch, Consumer<T> createOne) {
+        List<Map.Entry<String, T>> all = List.copyOf(configs.entrySet());
         List<String> created = new ArrayList<>();
-        errors.forEach((name, error) ->
-                error.ifPresentOrElse(cause -> failures.add(new Outcome(name, false, cause)), () -> created.add(name)));
+        for (int start = 0; start < all.size(); start += BATCH) {
+            List<Map.Entry<String, T>> batch = all.subList(start, Math.min(all.size(), start + BATCH));
+            boolean accepted = rejection(() -> createBatch.accept(
+                            batch.stream().map(Map.Entry::getValue).toList()))
+                    .isEmpty();
+            for (Map.Entry<String, T> entry : batch) {
+                Optional<String> error =
+                        accepted ? Optional.empty() : rejection(() -> createOne.accept(entry.getValue()));
+                error.ifPresentOrElse(
+                        cause -> failures.add(new Outcome(entry.getKey(), false, cause)),
+                        () -> created.add(entry.getKey()));
+            }
+        }
         return created;
+    }
+
+    /** Why the target rejected a request. Throws if every other request would fail too. */
+    private static Optional<String> rejection(Runnable request) {
+        try {
+            request.run();
+            return Optional.empty();
+        } catch (AdminException failure) {
+            if (failure.kind() == AdminException.Kind.UNREACHABLE || failure.hasCode(ResponseCode.NO_PERMISSION)) {
+                throw failure;
+            }
+            return Optional.of(failure.getMessage());
+        }
     }
 
     /** Without an offset, a group that starts from the latest message would skip what reaches the target before it does. */

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -40,7 +41,7 @@ final class PendingTimers {
         long count = Math.max(0, stats.number("timerCongestNum")) + Math.max(0, stats.number("timerOffsetBehind"));
         if (count == 0) {
             long end = snapshot.maxOffset(BrokerSnapshot.TIMER_TOPIC, 0);
-            scan(end, snapshot.runtime().nowMillis() - stats.number("timerReadBehind") * 1000 - MARGIN_MILLIS);
+            scan(end, deliveredBefore(snapshot) - MARGIN_MILLIS);
             if (scannedTo < end) {
                 return Optional.of(Blocker.of(
                         Blocker.Kind.SETTLING, SUBJECT, end - scannedTo, (end - scannedTo) + " left to verify"));
@@ -51,6 +52,14 @@ final class PendingTimers {
                 ? Optional.empty()
                 : Optional.of(
                         Blocker.of(Blocker.Kind.TIMER, SUBJECT, count, count + " pending; they cannot be handed over"));
+    }
+
+    /** A broker without a running timer wheel has delivered nothing since it started. */
+    private static long deliveredBefore(BrokerSnapshot snapshot) {
+        BrokerRuntime runtime = snapshot.runtime();
+        return !runtime.supportsDrain() && snapshot.config().isTrue("timerWheelEnable")
+                ? runtime.nowMillis() - runtime.stats().number("timerReadBehind") * 1000
+                : runtime.bootMillis();
     }
 
     private void scan(long end, long deliveredBeforeMillis) {
