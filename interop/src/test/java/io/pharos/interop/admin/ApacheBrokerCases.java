@@ -11,6 +11,7 @@ import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
@@ -38,6 +39,7 @@ import io.pharos.interop.peer.Release;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.SysFlag;
 import java.time.Duration;
@@ -54,7 +56,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ApacheBrokerCases {
     private final Release release;
-    private final Lab lab = new Lab(getClass());
+    private final Lab lab = new Lab(getClass(), "-Drocketmq.client.rebalance.waitInterval=1000");
     private final Receiver consumers;
     private final AdminClient client;
     final BrokerClient broker;
@@ -65,6 +67,7 @@ abstract class ApacheBrokerCases {
         Broker process = lab.broker(BrokerSpec.master("apache", nameServer.address())
                 .as(kind)
                 .with("transactionCheckInterval", "500")
+                .with("transactionOpBatchInterval", "200")
                 .with("transactionTimeOut", "600000"));
         consumers = lab.receiver(release, nameServer.address());
         process.awaitRegistered(nameServer);
@@ -197,6 +200,25 @@ abstract class ApacheBrokerCases {
         consumers.start("listener", "broadcasting", "listeners", topic);
         awaitSafe(drain);
         assertThat(consumers.consumed("listener")).hasSize(1);
+    }
+
+    @Test
+    void handedOverMessageHidesNeitherLagNorALaterSend() {
+        String topic = topic("handed-over");
+        broker.putGroup(GroupConfig.of("waiting"));
+        broker.putGroup(GroupConfig.of(ResourceNames.HANDOVER_GROUP));
+        broker.commit("waiting", topic, 0, 0);
+        send(broker, topic, "now", Map.of());
+        send(broker, topic, "later", Map.of("DELAY", "18"));
+        Drain drain = drain();
+        neverSafeUntil(drain, "delayed messages");
+        broker.commit(ResourceNames.HANDOVER_GROUP, DelayLevels.TOPIC, 17, 1);
+        neverSafeUntil(drain, "group waiting on handed-over");
+        broker.commit("waiting", topic, 0, 1);
+        awaitSafe(drain);
+        send(broker, topic, "late", Map.of());
+        neverSafeUntil(drain, "group waiting on handed-over");
+        broker.commit("waiting", topic, 0, 2);
     }
 
     String topic(String name) {

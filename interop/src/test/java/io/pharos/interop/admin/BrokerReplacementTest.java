@@ -114,8 +114,9 @@ class BrokerReplacementTest {
         int atKill = workload.counts().acknowledged();
         await().until(() -> workload.counts().acknowledged() > atKill + 500);
         workload.halt();
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(workload.counts().missing()).isZero());
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(
+                        () -> assertThat(workload.counts()).matches(counts -> counts.missing() == 0, "none missing"));
         LOG.info("broker replaced scenario=[{}] counts=[{}]", scenario, workload.counts());
         assertThat(workload.counts().failed()).isZero();
         assertThat(workload.counts().early()).isZero();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
@@ -25,7 +27,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * messages twice. Arguments: name servers, topic, route refresh in milliseconds.
  *
  * <p>Order {@code halt} stops sending. Every order returns the counts of acknowledged, failed, missing, early and
- * duplicate messages. Messages are matched by their unique keys.
+ * duplicate messages, and some missing ones. Messages are matched by their unique keys.
  */
 public final class WorkloadAgent {
     /** The {@code messageDelayLevel} that the brokers must have. */
@@ -40,7 +42,7 @@ public final class WorkloadAgent {
     private final String topic;
     private final PatientProducer producer;
     private final List<Thread> senders = new ArrayList<>();
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final List<Set<String>> consumedByGroup = new ArrayList<>();
     private final AtomicInteger sequence = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
@@ -83,10 +85,17 @@ public final class WorkloadAgent {
                 sender.join();
             }
         }
-        long missing = acknowledged.stream()
+        List<String> missing = acknowledged.keySet().stream()
                 .filter(id -> !consumedByGroup.stream().allMatch(consumed -> consumed.contains(id)))
-                .count();
-        return Stream.of(acknowledged.size(), failed, missing, early, duplicates)
+                .map(acknowledged::get)
+                .toList();
+        return Stream.of(
+                        acknowledged.size(),
+                        failed,
+                        missing.size(),
+                        early,
+                        duplicates,
+                        missing.stream().limit(5).toList())
                 .map(String::valueOf)
                 .toList();
     }
@@ -112,7 +121,9 @@ public final class WorkloadAgent {
                 if (result.getSendStatus() != SendStatus.SEND_OK) {
                     throw new IllegalStateException(result.toString());
                 }
-                acknowledged.add(result.getMsgId());
+                acknowledged.put(
+                        result.getMsgId(),
+                        "message " + number + " in " + result.getMessageQueue() + " at " + result.getQueueOffset());
             } catch (Exception failure) {
                 System.err.println("send failed: " + failure);
                 failed.incrementAndGet();
@@ -127,6 +138,8 @@ public final class WorkloadAgent {
         consumer.setNamesrvAddr(producer.getNamesrvAddr());
         consumer.setPollNameServerInterval(producer.getPollNameServerInterval());
         consumer.setPersistConsumerOffsetInterval(1_000);
+        // Otherwise a new group skips what is sent while it looks up the end of an empty Apache RocketMQ 5 queue.
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(1);
         consumer.setConsumeThreadMax(1);
         consumer.subscribe(topic, "*");

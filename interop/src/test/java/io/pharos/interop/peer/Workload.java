@@ -9,7 +9,8 @@ public final class Workload {
     private final AgentProcess agent;
 
     /** Message counts. An acknowledged message is missing until every group has consumed it. */
-    public record Counts(int acknowledged, int failed, int missing, int early, int duplicates) {}
+    public record Counts(
+            int acknowledged, int failed, int missing, int early, int duplicates, String missingExamples) {}
 
     Workload(ChildJvm child) {
         agent = new AgentProcess(child);
@@ -21,9 +22,8 @@ public final class Workload {
     }
 
     public Counts counts() {
-        int[] values = agent.order(SECONDS, List.of("counts")).stream()
-                .mapToInt(Integer::parseInt)
-                .toArray();
-        return new Counts(values[0], values[1], values[2], values[3], values[4]);
+        List<String> words = agent.order(SECONDS, List.of("counts"));
+        int[] values = words.stream().limit(5).mapToInt(Integer::parseInt).toArray();
+        return new Counts(values[0], values[1], values[2], values[3], values[4], words.get(5));
     }
 }
