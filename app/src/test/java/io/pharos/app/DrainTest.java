@@ -222,6 +222,16 @@ class DrainTest {
         assertThat(cluster.ok("fence list")).hasLineCount(1);
     }
 
+    @Test
+    void copyCompletesAnInterruptedCopyAndCoversGroupsWithoutOffsets() throws Exception {
+        BrokerClient fresh = cluster.startBroker("fresh");
+        cluster.ok("topic create orders -q 2 --ordered --permission none -b fresh");
+        cluster.join(old, "joined", "one", "CLUSTERING", Subscription.toTags("orders", "*", 1));
+        cluster.ok("broker copy-metadata old fresh");
+        assertThat(fresh.topics().get("orders")).isEqualTo(old.topics().get("orders"));
+        assertThat(fresh.offsets().get("joined", "orders", 1)).isZero();
+    }
+
     private BrokerClient replacement(String... settings) throws Exception {
         BrokerClient fresh = cluster.startBroker("fresh", settings);
         cluster.ok("broker copy-metadata old fresh");

@@ -5,6 +5,7 @@ import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.group.GroupState;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
@@ -15,6 +16,8 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,9 +55,13 @@ public final class MetadataCopy {
         Map<String, GroupConfig> groups = new TreeMap<>(groupTable.groups());
         groups.keySet().removeIf(ResourceNames::isSystemGroup);
         groups.keySet().removeAll(target.groups().keySet());
-        Map<String, TopicConfig> existing = target.topics();
+        Map<String, TopicConfig> existing = new HashMap<>(target.topics());
         Map<String, TopicConfig> topics = new TreeMap<>(source.topics());
         topics.keySet().removeIf(topic -> ResourceNames.isSystemTopic(topic, source.ref()));
+        // An interrupted copy leaves closed topics, which this run completes.
+        topics.values().stream()
+                .filter(topic -> topic.permission() != 0)
+                .forEach(topic -> existing.remove(topic.name(), topic.withPermission(0)));
         List<String> differing = topics.values().stream()
                 .filter(topic -> !existing.getOrDefault(topic.name(), topic).equals(topic))
                 .map(TopicConfig::name)
@@ -66,8 +73,12 @@ public final class MetadataCopy {
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
         List<String> createdGroups = createAll(groups, target::putGroups, target::putGroup);
-        List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
+        // Topics stay closed to clients until the groups have offsets in them.
+        Map<String, TopicConfig> closed = new TreeMap<>(topics);
+        closed.replaceAll((name, topic) -> topic.withPermission(0));
+        topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
         copySubscriptionState(groupTable);
+        List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
         return new Partial<>(new Copied(createdTopics, createdGroups, differing), failures);
     }
 
@@ -115,9 +126,10 @@ public final class MetadataCopy {
                     }
                 }));
         OffsetTable offsets = target.offsets();
-        for (GroupTopic key : source.offsets().entries().keySet()) {
+        for (GroupTopic key : GroupState.read(source, group -> !ResourceNames.isSystemGroup(group))
+                .subscriptions()) {
             TopicConfig topic = topics.get(key.topic());
-            if (topic != null && groups.contains(key.group()) && !ResourceNames.isSystemGroup(key.group())) {
+            if (topic != null && groups.contains(key.group())) {
                 List<QueueRange> queues = target.ranges(topic);
                 for (int queueId = 0; queueId < topic.readQueues(); queueId++) {
                     if (offsets.get(key.group(), key.topic(), queueId) == OffsetTable.NONE) {
