@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Agent {
     static final String MARK = "@agent";
 
+    /** On a loaded machine, the first route query of a JVM can exceed the default of 3 s and fail a consumer. */
+    static final int REQUEST_TIMEOUT_MILLIS = 15_000;
+
     /** What an agent does with one order. */
     interface Orders {
         /** Carries out {@code words} and returns the words of the answer. */

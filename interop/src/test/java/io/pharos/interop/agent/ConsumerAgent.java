@@ -35,6 +35,7 @@ public final class ConsumerAgent {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         };
         consumer.setMessageListener(listener);
+        consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.start();
         Agent.serve(words -> List.of(Integer.toString(seen.size())));
     }

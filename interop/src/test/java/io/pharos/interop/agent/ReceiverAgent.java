@@ -156,6 +156,7 @@ public final class ReceiverAgent {
             };
             consumer.setMessageListener(listener);
         }
+        consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.start();
         endings.put(wish.name(), consumer::shutdown);
     }
@@ -203,6 +204,7 @@ public final class ReceiverAgent {
         for (String topic : wish.topics()) {
             consumer.subscribe(topic, wish.tags());
         }
+        consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.start();
         Thread poller = new Thread(() -> {
             while (consumer.isRunning()) {
