@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.client.internal.BodyCodec;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.message.MessageId;
@@ -129,7 +130,10 @@ class AdminCommandsTest {
             out.write("inflated".getBytes(UTF_8));
         }
         send(a, "bodies", SysFlag.COMPRESSED, compressed.toByteArray());
-        assertThat(cluster.ok("message find bodies --from 1h")).contains("a?[2Jb?c?d", "base64://4=", "inflated");
+        send(a, "bodies", BodyCodec.LZ4, BodyCodec.compress(BodyCodec.LZ4, "from lz4".getBytes(UTF_8)));
+        send(a, "bodies", BodyCodec.ZSTD, BodyCodec.compress(BodyCodec.ZSTD, "from zstd".getBytes(UTF_8)));
+        assertThat(cluster.ok("message find bodies --from 1h"))
+                .contains("a?[2Jb?c?d", "base64://4=", "inflated", "from lz4", "from zstd");
         assertThat(cluster.ok("message find bodies --from 1h -o json"))
                 .contains("a\\u001B[2Jb\\u009Bc\\nd")
                 .hasLineCount(1);

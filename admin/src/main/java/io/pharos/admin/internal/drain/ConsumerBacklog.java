@@ -15,6 +15,7 @@ import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ final class ConsumerBacklog {
     private final BrokerClient broker;
     private final DrainOptions options;
 
-    /** An offline group may have offsets only on other brokers. Each of them is read once. */
+    /** An offline group may have offsets only on other brokers. An unreachable one keeps its last entry. */
     private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
 
     ConsumerBacklog(BrokerClient broker, DrainOptions options) {
@@ -46,7 +47,8 @@ final class ConsumerBacklog {
      * @param queues what must have been consumed, by topic
      * @param warnings receives what stays behind without blocking the drain
      */
-    List<Blocker> find(GroupState groups, Map<String, List<QueueRange>> queues, List<String> warnings) {
+    List<Blocker> find(BrokerSnapshot snapshot, Map<String, List<QueueRange>> queues, List<String> warnings) {
+        GroupState groups = snapshot.groups();
         List<Blocker> blockers = new ArrayList<>(readPeers());
         Map<String, Set<String>> groupsByTopic = new HashMap<>();
         Stream.concat(
@@ -69,7 +71,7 @@ final class ConsumerBacklog {
                 warnings.add("ignored: topic " + topic);
             } else if (!consumers.isEmpty()) {
                 for (String group : consumers) {
-                    groupLag(groups, new GroupTopic(group, topic), ranges)
+                    groupLag(snapshot, new GroupTopic(group, topic), ranges)
                             .ifPresent(
                                     options.ignoredGroups().contains(group)
                                             ? ignored -> warnings.add(
@@ -94,34 +96,48 @@ final class ConsumerBacklog {
     }
 
     private List<Blocker> readPeers() {
-        List<BrokerClient> unread = new Discovery(broker.client())
+        List<BrokerClient> peers = new Discovery(broker.client())
                 .brokers().value().stream()
                         .filter(peer -> peer.ref().cluster().equals(broker.ref().cluster())
-                                && !peer.name().equals(broker.name())
-                                && !subscriptionsByPeer.containsKey(peer.name()))
+                                && !peer.name().equals(broker.name()))
                         .toList();
-        Partial<Map<BrokerClient, OffsetTable>> tables = broker.client().gather(unread, BrokerClient::offsets);
+        Partial<Map<BrokerClient, OffsetTable>> tables = broker.client().gather(peers, BrokerClient::offsets);
         tables.value()
                 .forEach((peer, table) -> subscriptionsByPeer.put(
                         peer.name(), Set.copyOf(table.entries().keySet())));
         return tables.failures().stream()
+                .filter(failure -> !subscriptionsByPeer.containsKey(failure.target()))
                 .map(failure -> Blocker.unchecked("groups of " + failure.target(), failure.detail()))
                 .toList();
     }
 
-    private Optional<Blocker> groupLag(GroupState groups, GroupTopic key, List<QueueRange> ranges) {
+    private Optional<Blocker> groupLag(BrokerSnapshot snapshot, GroupTopic key, List<QueueRange> ranges) {
+        GroupState groups = snapshot.groups();
+        Map<Integer, Long> offsets = groups.offsets().entries().getOrDefault(key, Map.of());
+        TopicConfig topic = snapshot.topics().get(key.topic());
+        List<QueueRange> configured = topic == null
+                ? ranges
+                : ranges.subList(0, Math.min(ranges.size(), Math.max(topic.readQueues(), topic.writeQueues())));
+        // A queue that was removed from the topic counts only for the groups that have consumed from it.
+        long hidden = IntStream.range(configured.size(), ranges.size())
+                .filter(offsets::containsKey)
+                .mapToLong(queueId -> ranges.get(queueId).countFrom(offsets.getOrDefault(queueId, OffsetTable.NONE)))
+                .sum();
         String subject = "group " + key.group() + " on " + key.topic();
         ConsumerConnections members = groups.online().get(key.group());
         long lag;
         try {
             lag = members != null && groups.isBroadcasting(key.group())
-                    ? broadcastLag(key, members, ranges)
-                    : lag(ranges, groups.offsets().entries().getOrDefault(key, Map.of()));
+                    ? broadcastLag(key, members, configured)
+                    : lag(configured, offsets) + hidden;
         } catch (AdminException failure) {
             return Optional.of(Blocker.unchecked(subject, failure.getMessage()));
         }
         String hint = "";
-        if (members == null) {
+        if (hidden > 0) {
+            hint = "; " + hidden + " are in removed queues: run 'pharos topic update " + key.topic() + " --broker "
+                    + broker.name() + " --read-queues " + ranges.size() + "'";
+        } else if (members == null) {
             hint = "; the group is offline: start it, or use --ignore-group " + key.group();
         } else if (!members.subscriptions().containsKey(key.topic())) {
             hint = "; no member subscribes to the topic: 'pharos group reset' can skip them";

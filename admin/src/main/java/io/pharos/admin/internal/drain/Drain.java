@@ -173,8 +173,8 @@ public final class Drain {
         if (cutoff == null && waiting.isEmpty() && snapshot.indexed() && snapshot.duplicates() > 0) {
             cutoff = snapshot;
         }
-        blockers.addAll(backlog.find(
-                snapshot.groups(), requireNonNullElse(cutoff, snapshot).queues(), warnings));
+        blockers.addAll(
+                backlog.find(snapshot, requireNonNullElse(cutoff, snapshot).queues(), warnings));
         if (blockers.isEmpty() && !(snapshot.indexed() && added.onlyDeliveries())) {
             blockers.add(Blocker.of(Kind.SETTLING, "final check", 0, "confirming that no more messages arrive"));
         }

@@ -46,9 +46,14 @@ final class Handover {
     /** Physical offsets of messages that are copied but not yet released, so that a retry does not copy them again. */
     private final Set<Long> copied = ConcurrentHashMap.newKeySet();
 
+    /** By physical offset of the original. A retry repeats a failed verification, but not the send. */
+    private final Map<Long, Sent> unverified = new ConcurrentHashMap<>();
+
     private final AtomicLong moved = new AtomicLong();
     private final AtomicLong maxLateMillis = new AtomicLong();
     private boolean markerGroupExists;
+
+    private record Sent(Resender.Copy copy, Duration delay) {}
 
     Handover(BrokerClient source) {
         this.source = source;
@@ -125,6 +130,17 @@ final class Handover {
 
     /** Returns the delay that the copy was given. */
     private Duration copy(MessageRecord record, Duration remaining, RouteSnapshot routes) {
+        Sent sent = unverified.get(record.physicalOffset());
+        if (sent == null) {
+            sent = send(record, remaining, routes);
+            unverified.put(record.physicalOffset(), sent);
+        }
+        sent.copy().verify();
+        unverified.remove(record.physicalOffset());
+        return sent.delay();
+    }
+
+    private Sent send(MessageRecord record, Duration remaining, RouteSnapshot routes) {
         String topic = requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
         Collections.rotate(candidates, (int) record.queueOffset());
@@ -133,8 +149,9 @@ final class Handover {
             DelayLevels levels = targetLevels.computeIfAbsent(target, BrokerClient::delayLevels);
             Optional<Integer> level = shortestLevelCovering(levels, remaining);
             if (level.isPresent()) {
-                Resender.send(target, topic, record, level.get(), record.reconsumeTimes());
-                return levels.delay(level.get());
+                return new Sent(
+                        Resender.send(target, topic, record, level.get(), record.reconsumeTimes()),
+                        levels.delay(level.get()));
             }
         }
         throw AdminException.rejected(

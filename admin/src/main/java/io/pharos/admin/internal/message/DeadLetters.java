@@ -77,7 +77,8 @@ public final class DeadLetters {
                         QueueCursor cursor = cursors.get(queueId);
                         while (cursor.hasNext()) {
                             for (MessageRecord record : cursor.next()) {
-                                Resender.send(target, Names.RETRY + group, record, 0, 0);
+                                Resender.send(target, Names.RETRY + group, record, 0, 0)
+                                        .verify();
                                 resent++;
                             }
                             broker.commit(
@@ -97,11 +98,12 @@ public final class DeadLetters {
                 matches.value().entrySet()) {
             if (match.getValue().isPresent()) {
                 Resender.send(
-                        targetFor(match.getKey(), group),
-                        Names.RETRY + group,
-                        match.getValue().get(),
-                        0,
-                        0);
+                                targetFor(match.getKey(), group),
+                                Names.RETRY + group,
+                                match.getValue().get(),
+                                0,
+                                0)
+                        .verify();
                 return new Outcome(match.getKey().name(), true, "1 resent");
             }
         }

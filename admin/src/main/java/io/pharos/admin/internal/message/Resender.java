@@ -33,11 +33,11 @@ public final class Resender {
     private Resender() {}
 
     /**
-     * Returns once the target has stored the copy.
+     * Returns once the target has stored the copy. Call {@link Copy#verify} before giving up the original.
      *
      * @param delayLevel on the target; 0 for none
      */
-    public static void send(
+    public static Copy send(
             BrokerClient target, String topic, MessageRecord record, int delayLevel, int reconsumeTimes) {
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
@@ -69,22 +69,24 @@ public final class Resender {
                 ResponseCode.FLUSH_DISK_TIMEOUT,
                 ResponseCode.FLUSH_SLAVE_TIMEOUT,
                 ResponseCode.SLAVE_NOT_AVAILABLE);
-        if (topic.startsWith(Names.RETRY) && delayLevel == 0) {
-            requireNotDeadLettered(target, topic, response);
-        }
-    }
-
-    /** A broker responds with success when it diverts a retry to the dead-letter topic. */
-    private static void requireNotDeadLettered(BrokerClient target, String topic, Command response) {
         MessageId id = AdminClient.decode(
                 target.name(),
                 response.ext(),
                 fields -> MessageId.parse(SendMessage.Answer.from(fields).msgId()));
-        if (target.read(new ViewMessageById(topic, id.physicalOffset()), QueueCursor::records).stream()
-                .anyMatch(stored -> stored.topic().startsWith(Names.DEAD_LETTERS))) {
-            throw AdminException.rejected(
-                    target
-                            + " stored the copy as another dead letter, because the group consumes in order or has no retry queue; stop its orderly consumers while resending");
+        return new Copy(target, topic, id.physicalOffset());
+    }
+
+    /** Where a copy is stored. */
+    public record Copy(BrokerClient target, String topic, long physicalOffset) {
+        /** Throws if the broker diverted a retry to the dead-letter topic, which it reports as a successful send. */
+        public void verify() {
+            if (topic.startsWith(Names.RETRY)
+                    && target.read(new ViewMessageById(topic, physicalOffset), QueueCursor::records).stream()
+                            .anyMatch(stored -> stored.topic().startsWith(Names.DEAD_LETTERS))) {
+                throw AdminException.rejected(
+                        target + " stored the copy for " + topic
+                                + " as a dead letter, because the group consumes in order or has no retry queue; stop its orderly consumers and run the command again");
+            }
         }
     }
 }
