@@ -10,6 +10,7 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
@@ -121,5 +122,19 @@ class PollConsumerTest extends ClusterFixture {
                 .startPolling();
         send("Later", 0, 5);
         assertThat(pollText(consumer, 5)).isEqualTo(numbers(0, 5));
+    }
+
+    @Test
+    void commitsTheSameOffsetAgainAfterAReset() {
+        String topic = cluster.topic("Recommit", 1);
+        send(topic, 0, 3);
+        PollConsumer consumer =
+                client.consumer("recommit").subscribe(topic).manualCommit().startPolling();
+        assertThat(pollText(consumer, 3)).isEqualTo(numbers(0, 3));
+        consumer.commit();
+        cluster.call(new InvokeBrokerToResetOffset("recommit", topic, 0, 0L, 0, true));
+        assertThat(pollText(consumer, 3)).isEqualTo(numbers(0, 3));
+        consumer.commit();
+        assertThat(cluster.offset("recommit", topic)).isEqualTo(3);
     }
 }

@@ -69,6 +69,10 @@ final class AssignedQueue {
         bufferedBytes = 0;
         fetching = false;
         pullOffset = offset;
+        if (offset != UNKNOWN) {
+            // A reset replaces the stored offset, so reaching the previous commit again needs a new commit.
+            committedOffset = UNKNOWN;
+        }
     }
 
     void append(List<PulledMessage> messages, long nextOffset) {
