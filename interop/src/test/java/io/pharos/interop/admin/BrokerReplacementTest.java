@@ -16,9 +16,12 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Workload;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,6 +78,12 @@ class BrokerReplacementTest {
         BrokerClient fresh = new Discovery(client).broker("fresh");
         Fixtures.createTopic(old, TOPIC, 4);
         Fixtures.awaitWritable(old, TOPIC);
+        // The groups start at the last offset by default. Without offsets they could skip their first message on Apache
+        // RocketMQ.
+        for (String group : List.of("retrying", "slow")) {
+            old.putGroup(GroupConfig.of(group));
+            IntStream.range(0, 4).forEach(queue -> old.commit(group, TOPIC, queue, 0));
+        }
         Fixtures.send(old, TOPIC, "in-two-hours", Map.of("DELAY", Integer.toString(TWO_HOURS)));
         Workload workload =
                 lab.workload(scenario.clients(), nameServer.address(), TOPIC, scenario.routeRefreshSeconds() * 1000);

@@ -18,7 +18,6 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
-import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
@@ -138,8 +137,7 @@ public final class WorkloadAgent {
         consumer.setNamesrvAddr(producer.getNamesrvAddr());
         consumer.setPollNameServerInterval(producer.getPollNameServerInterval());
         consumer.setPersistConsumerOffsetInterval(1_000);
-        // Otherwise a new group skips what is sent while it looks up the end of an empty Apache RocketMQ 5 queue.
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+
         consumer.setConsumeThreadMin(1);
         consumer.setConsumeThreadMax(1);
         consumer.subscribe(topic, "*");
