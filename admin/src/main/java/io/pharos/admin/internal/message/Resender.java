@@ -73,13 +73,17 @@ public final class Resender {
                 target.name(),
                 response.ext(),
                 fields -> MessageId.parse(SendMessage.Answer.from(fields).msgId()));
-        return new Copy(target, topic, id.physicalOffset());
+        return new Copy(target, topic, id.physicalOffset(), response.code());
     }
 
     /** Where a copy is stored. */
-    public record Copy(BrokerClient target, String topic, long physicalOffset) {
-        /** Throws if the broker diverted a retry to the dead-letter topic, which it reports as a successful send. */
+    public record Copy(BrokerClient target, String topic, long physicalOffset, int responseCode) {
+        /** Throws if the copy is not durable, or the broker reported success but made a retry a dead letter. */
         public void verify() {
+            if (responseCode != ResponseCode.SUCCESS) {
+                throw AdminException.rejected(target + " did not flush or replicate the copy in time (code "
+                        + responseCode + "); check its disk and slaves, and run the command again");
+            }
             if (topic.startsWith(Names.RETRY)
                     && target.read(new ViewMessageById(topic, physicalOffset), QueueCursor::records).stream()
                             .anyMatch(stored -> stored.topic().startsWith(Names.DEAD_LETTERS))) {
