@@ -88,7 +88,11 @@ final class ConsumerContext {
         lastFailure = failure;
         client.metrics().consumerRequestFailed(groupName());
         if (warnings.allows()) {
-            LOG.warn("{} failed group=[{}] reason=[{}]", request, settings.group(), failure.getMessage());
+            LOG.warn(
+                    "consumer request failed request=[{}] group=[{}] reason=[{}]",
+                    request,
+                    settings.group(),
+                    failure.getMessage());
         }
     }
 }
