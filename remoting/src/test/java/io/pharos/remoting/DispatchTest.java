@@ -128,6 +128,7 @@ class DispatchTest {
         rig.heard.opened.get(0).close();
         assertThatThrownBy(() -> call.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
         assertThat(Ping.textOf(call(Ping.echo("again")))).isEqualTo("again");
+        Awaitility.await().until(() -> !rig.heard.closed.isEmpty());
         assertThat(rig.heard.closed).containsExactly(CloseCause.LOCAL);
     }
 

@@ -237,6 +237,7 @@ class WireTest {
             }
         }
         Awaitility.await().until(() -> rig.server.connections() == 0);
+        Awaitility.await().until(() -> rig.heard.closed.size() >= rounds);
         assertThat(rig.heard.opened).hasSize(rounds);
         assertThat(rig.heard.closed).hasSize(rounds);
     }
