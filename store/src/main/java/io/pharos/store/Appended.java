@@ -5,15 +5,15 @@ public final class Appended {
     private final long[] physicalOffsets;
     private final long queueOffset;
     private final long storeMillis;
-    private final boolean durable;
+    private final Outcome outcome;
     private final int bytes;
 
-    Appended(long[] physicalOffsets, long queueOffset, long storeMillis, int bytes, boolean durable) {
+    Appended(long[] physicalOffsets, long queueOffset, long storeMillis, int bytes, Outcome outcome) {
         this.bytes = bytes;
         this.physicalOffsets = physicalOffsets;
         this.queueOffset = queueOffset;
         this.storeMillis = storeMillis;
-        this.durable = durable;
+        this.outcome = outcome;
     }
 
     /** Total size of the records in the commit log. */
@@ -43,10 +43,32 @@ public final class Appended {
 
     /** False when they are in the log but were not on the disk in time. */
     public boolean durable() {
-        return durable;
+        return outcome != Outcome.FLUSH_TIMEOUT;
     }
 
-    Appended notDurable() {
-        return new Appended(physicalOffsets, queueOffset, storeMillis, bytes, false);
+    /** Offset of the commit log after the last record. */
+    public long endOffset() {
+        return physicalOffsets[0] + bytes;
+    }
+
+    /** False when they are stored here, but the required slaves were missing or too slow. */
+    public boolean replicated() {
+        return outcome != Outcome.REPLICA_TIMEOUT && !replicaMissing();
+    }
+
+    /** Whether too few slaves were available to wait for. */
+    public boolean replicaMissing() {
+        return outcome == Outcome.REPLICA_MISSING;
+    }
+
+    Appended as(Outcome other) {
+        return new Appended(physicalOffsets, queueOffset, storeMillis, bytes, other);
+    }
+
+    enum Outcome {
+        COMPLETE,
+        FLUSH_TIMEOUT,
+        REPLICA_TIMEOUT,
+        REPLICA_MISSING
     }
 }

@@ -1,6 +1,13 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
+import io.pharos.store.internal.file.Checkpoint;
+import io.pharos.store.internal.index.KeyIndex;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.LogPosition;
+import io.pharos.store.internal.queue.Manifest;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,7 +39,7 @@ final class Checkpoints {
     private final LogFlusher flusher;
     private final KeyIndex keys;
     private final Clock clock;
-    private final Deque<LogWriter.Mark> marks = new ArrayDeque<>();
+    private final Deque<LogPosition> marks = new ArrayDeque<>();
     private boolean isWhole;
 
     /** Where in the log the last one is. */
@@ -41,7 +48,7 @@ final class Checkpoints {
     /** Where the log ended when the last was tried. */
     private long tried;
 
-    Checkpoints(StoreSettings settings, StoreOpening.Opened opened, LogWriter writer, LogFlusher flusher, Clock clock) {
+    Checkpoints(StoreSettings settings, StoreLoader.Opened opened, LogWriter writer, LogFlusher flusher, Clock clock) {
         this.settings = settings;
         this.log = opened.log();
         this.queues = opened.queues();
@@ -91,7 +98,24 @@ final class Checkpoints {
     }
 
     private long durable() {
-        return settings.syncFlush() ? log.confirmed() : flusher.flushedTo();
+        return Math.min(log.confirmed(), flusher.flushedTo());
+    }
+
+    /** Withdraws what the checkpoint says about the log from an offset on. */
+    synchronized void rewind(long offset) throws IOException {
+        marks.removeIf(mark -> mark.end() > offset);
+        if (marks.isEmpty()) {
+            marks.add(new LogPosition(0, 0, -1));
+        }
+        tried = Math.min(tried, offset);
+        if (last > offset) {
+            new Checkpoint(0, 0, 0, offset, -1, -1).write(settings.root().resolve("checkpoint"));
+            last = offset;
+        }
+    }
+
+    void writeManifest() throws IOException {
+        manifest.write(() -> new Manifest.Content(queues.extents(), queues.begun()));
     }
 
     /**
@@ -103,7 +127,7 @@ final class Checkpoints {
      */
     synchronized boolean tryToMake(BooleanSupplier toWrite, BooleanSupplier toSync) {
         try {
-            LogWriter.Mark now = writer.mark();
+            LogPosition now = writer.mark();
             tried = now.end();
             if (marks.size() < MOST_MARKS) {
                 marks.add(now);
@@ -120,8 +144,8 @@ final class Checkpoints {
                 return true;
             }
             // First: what the checkpoint vouches for, the next start has to miss when it is gone.
-            manifest.write(() -> new Manifest.Content(queues.extents(), queues.begun()));
-            LogWriter.Mark mark = markBefore(position);
+            writeManifest();
+            LogPosition mark = markBefore(position);
             KeyIndex.Progress index = keys.sync();
             new Checkpoint(
                             mark.storeMillis(),
@@ -141,8 +165,8 @@ final class Checkpoints {
     }
 
     /** The last mark that a position has reached. */
-    private LogWriter.Mark markBefore(long position) {
-        LogWriter.Mark mark = marks.getFirst();
+    private LogPosition markBefore(long position) {
+        LogPosition mark = marks.getFirst();
         while (marks.size() > 1) {
             marks.removeFirst();
             if (marks.getFirst().end() > position) {

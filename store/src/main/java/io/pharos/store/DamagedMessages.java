@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.store.internal.queue.QueueKey;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ final class DamagedMessages {
     private final Set<Long> places = ConcurrentHashMap.newKeySet();
 
     /** A reader has passed over one. */
-    void met(QueueName queue, long offset, long physical) {
+    void met(QueueKey queue, long offset, long physical) {
         if (places.size() < MOST && places.add(physical)) {
             LOG.error(
                     "damaged message not given out topic=[{}] queue=[{}] offset=[{}] logOffset=[{}]",

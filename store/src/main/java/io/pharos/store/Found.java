@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.store.internal.log.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

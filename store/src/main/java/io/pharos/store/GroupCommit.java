@@ -1,9 +1,10 @@
 package io.pharos.store;
 
-import io.pharos.base.Clock;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.log.WriteBuffer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +19,13 @@ final class GroupCommit {
 
     private final LogWriter writer;
     private final CommitLog log;
-    private final Clock clock;
-    private final Thread thread;
-    private volatile List<Pending> underWay = List.of();
 
-    GroupCommit(LogWriter writer, CommitLog log, Clock clock) {
+    private final Thread thread;
+
+    GroupCommit(LogWriter writer, CommitLog log) {
         this.writer = writer;
         this.log = log;
-        this.clock = clock;
+
         thread = new Thread(this::run, "store-commit");
         thread.setDaemon(true);
     }
@@ -39,27 +39,12 @@ final class GroupCommit {
         thread.join();
     }
 
-    /** Answers those who wait longer than a time; their messages are stored, but whether for good is not known. */
-    void answerOverdue(long limitNanos) {
-        long now = clock.monotonicNanos();
-        for (Pending item : underWay) {
-            if (now - item.sinceNanos() >= limitNanos) {
-                overdue(item);
-            }
-        }
-        writer.overdue(now, limitNanos).forEach(GroupCommit::overdue);
-    }
-
-    private static void overdue(Pending item) {
-        item.future().complete(item.appended().notDurable());
-    }
-
     private void run() {
         try {
             for (LogWriter.Group group = writer.take(); group != null; group = writer.take()) {
-                underWay = group.pending();
+
                 commit(group);
-                underWay = List.of();
+
                 writer.recycle(group);
             }
         } catch (InterruptedException stop) {
@@ -75,22 +60,13 @@ final class GroupCommit {
         StoreRefused earlier = writer.broken();
         if (earlier != null) {
             // What is behind a part that did not get to the disk must not be acknowledged.
-            group.pending().forEach(item -> item.fail(earlier));
+            writer.tracker().failAfter(writer.tracker().stored(), earlier);
             return;
         }
         if (!write(group)) {
             return;
         }
-        log.confirmedTo(group.end());
-        for (Pending item : group.pending()) {
-            item.queue().publish(item.nextOffset());
-        }
-        for (Pending item : group.pending()) {
-            item.future().complete(item.appended());
-        }
-        for (Pending item : group.pending()) {
-            writer.announce(item.queue(), item.nextOffset());
-        }
+        writer.tracker().storedTo(group.end());
     }
 
     /**
@@ -120,8 +96,7 @@ final class GroupCommit {
                             failure);
                 }
                 failed = true;
-                StoreRefused why = writer.hold(failure);
-                group.pending().forEach(item -> item.fail(why));
+                StoreRefused unused = writer.hold(failure);
                 if (!writer.pause(RETRY)) {
                     writer.failed(failure);
                     return false;
@@ -130,20 +105,16 @@ final class GroupCommit {
         }
     }
 
-    private static void writeOnce(LogWriter.Group group) throws IOException {
+    private void writeOnce(LogWriter.Group group) throws IOException {
         Segment before = null;
-        for (Staging staging : group.staged()) {
+        for (WriteBuffer staging : group.staged()) {
             if (before != null && before != staging.segment()) {
                 before.sync();
             }
             staging.write();
             before = staging.segment();
         }
-        for (Pending item : group.pending()) {
-            if (!item.durable()) {
-                item.future().complete(item.appended());
-            }
-        }
+        writer.tracker().writtenTo(group.end());
         if (before != null) {
             before.sync();
         }

@@ -1,5 +1,8 @@
 package io.pharos.store;
 
+import io.pharos.store.internal.index.IndexFile;
+import io.pharos.store.internal.index.IndexLayout;
+
 /**
  * How the keys of messages are indexed. Immutable. The original's {@code messageIndexEnable}, {@code maxHashSlotNum} and
  * {@code maxIndexNum}; files of another size than these say are built anew.
@@ -32,8 +35,7 @@ public record KeyIndexSettings(boolean enabled, int hashSlots, int fileEntries) 
         return new KeyIndexSettings(false, hashSlots, fileEntries);
     }
 
-    /** Bytes of a file. */
-    int fileBytes() {
-        return (int) IndexFile.bytes(hashSlots, fileEntries);
+    IndexLayout layout() {
+        return new IndexLayout(enabled, hashSlots, fileEntries);
     }
 }

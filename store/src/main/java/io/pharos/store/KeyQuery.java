@@ -1,5 +1,7 @@
 package io.pharos.store;
 
+import io.pharos.store.internal.index.RecordKeys;
+
 /**
  * Asks for messages by key or tag.
  *

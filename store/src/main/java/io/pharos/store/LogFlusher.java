@@ -2,6 +2,9 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.Records;
+import io.pharos.store.internal.log.Segment;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -38,7 +41,21 @@ final class LogFlusher {
     }
 
     long flushedTo() {
-        return flushed;
+        return settings.syncFlush() ? writer.tracker().stored() : flushed;
+    }
+
+    /** Blocks until everything appended so far is flushed, in either flush mode. */
+    void flushAll() throws IOException {
+        if (settings.syncFlush()) {
+            writer.awaitStored(log.end());
+        } else if (!flushTo(log.end())) {
+            throw new IOException("commit log flush failed in " + settings.commitLog() + "; check the disk");
+        }
+    }
+
+    /** The log ends at another offset and is flushed. */
+    synchronized void reset(long end) {
+        flushed = end;
     }
 
     void flushIfDue() {
@@ -63,7 +80,7 @@ final class LogFlusher {
             if (doubtful) {
                 writeAnew();
             } else {
-                sync(offset);
+                sync(Math.min(offset, log.end()));
             }
             return writer.broken() == null;
         } catch (IOException failure) {
@@ -134,8 +151,8 @@ final class LogFlusher {
     /** Where the system has something else than what was written; negative when nothing is lost. */
     private static long firstLost(Segment segment, long from, long to) {
         long at = from;
-        while (at < to && !Recovery.isEndOfSegment(segment, at)) {
-            MessageRecord record = Recovery.whole(segment, at);
+        while (at < to && !Records.isEndOfSegment(segment, at)) {
+            MessageRecord record = Records.whole(segment, at);
             if (record == null) {
                 return at;
             }

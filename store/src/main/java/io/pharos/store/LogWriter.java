@@ -2,12 +2,22 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.LogPosition;
+import io.pharos.store.internal.log.RawBatch;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.log.WriteBuffer;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.Dispatcher;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends to the log: one at a time, on the thread that asks. Records are put together in memory of our own ({@link
- * Staging}). When nobody waits for the disk, they are written at once and may be read; when somebody does, {@link
+ * WriteBuffer}). When nobody waits for the disk, they are written at once and may be read; when somebody does, {@link
  * GroupCommit} writes them. Never through the mapping that readers have: each page that is dirtied there stops all cores
  * when it goes to the disk, and takes its whole large page along.
  */
@@ -41,14 +51,16 @@ final class LogWriter {
     private final Queues queues;
     private volatile StoreSettings settings;
     private final Clock clock;
-    private final ArrivalListener arrivals;
+    private final OffsetTracker tracker;
+    private final Dispatcher dispatcher;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
+    private final Condition committed = lock.newCondition();
 
     // Guarded by the lock.
-    private final Deque<Staging> staged = new ArrayDeque<>();
-    private final Deque<Staging> spare = new ArrayDeque<>();
-    private List<Pending> pending = new ArrayList<>();
+    private final Deque<WriteBuffer> staged = new ArrayDeque<>();
+    private final Deque<WriteBuffer> spare = new ArrayDeque<>();
+    private long firstStagedNanos;
     private long stagedBytes;
     private boolean idle;
 
@@ -59,36 +71,67 @@ final class LogWriter {
 
     private volatile @Nullable StoreRefused refusal;
     private volatile @Nullable StoreRefused stuck;
+    private volatile @Nullable StoreRefused fence;
     private volatile @Nullable StoreRefused broken;
     private volatile long busySince;
     private volatile boolean busy;
     private volatile long oldestPendingNanos;
     private volatile boolean waited;
     private volatile boolean closed;
-    private volatile boolean unheard;
 
-    LogWriter(StoreOpening.Opened opened, StoreSettings settings, Clock clock, ArrivalListener arrivals) {
+    LogWriter(StoreLoader.Opened opened, StoreSettings settings, Clock clock, ArrivalListener arrivals) {
         this.log = opened.log();
         this.queues = opened.queues();
         this.lastStoreMillis = opened.end().storeMillis();
         this.lastRecord = opened.end().lastRecord();
         this.settings = settings;
         this.clock = clock;
-        this.arrivals = arrivals;
+        tracker = new OffsetTracker(log, settings.syncFlush(), clock, arrivals);
+        dispatcher = new Dispatcher(
+                log, queues, settings.delays(), line -> LOG.warn("replicated log is irregular what=[{}]", line));
+    }
+
+    OffsetTracker tracker() {
+        return tracker;
+    }
+
+    /** Refuses new messages because of the broker's role; null accepts them. No append is in progress on return. */
+    void fence(@Nullable StoreRefused why) {
+        lock.lock();
+        try {
+            fence = why;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean isFenced() {
+        return fence != null;
+    }
+
+    /** The log ends at another offset, after a truncation or a new start. */
+    void reset(long end) {
+        lock.lock();
+        try {
+            lastRecord = -1;
+            tracker.reset(end);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** How far the log is. */
-    Mark mark() {
+    LogPosition mark() {
         lock.lock();
         try {
-            return new Mark(log.end(), lastStoreMillis, lastRecord);
+            return new LogPosition(log.end(), lastStoreMillis, lastRecord);
         } finally {
             lock.unlock();
         }
     }
 
     /** Does something that takes no time while the log and its queues stay as they are. */
-    boolean whileNobodyAppends(BooleanSupplier action) {
+    boolean withAppendsPaused(BooleanSupplier action) {
         lock.lock();
         try {
             return action.getAsBoolean();
@@ -120,30 +163,28 @@ final class LogWriter {
      *     case not before a killed process would leave them behind
      * @throws StoreRefused when they are not taken; nothing was appended then
      */
-    CompletableFuture<Appended> append(List<Draft> drafts, boolean wait) {
-        refuseIfNeeded();
+    CompletableFuture<Appended> append(List<RecordEncoder> records, boolean wait) {
+        return append(records, wait, false);
+    }
+
+    /** Appends messages; those that hold broker state are accepted above the disk usage limit too. */
+    CompletableFuture<Appended> append(List<RecordEncoder> records, boolean wait, boolean state) {
+        refuseIfNeeded(state);
         admit();
-        ConsumeQueue queue = queueOf(drafts.get(0).message());
+        ConsumeQueue queue = queueOf(records.get(0).message());
         CompletableFuture<Appended> future;
-        long next;
+        long end;
         takeTurn();
         try {
             busySince = clock.monotonicNanos();
             busy = true;
-            refuseIfNeeded();
-            if (queue.isDead()) {
+            refuseIfNeeded(state);
+            if (queue.isDeleted()) {
                 // Its topic was deleted this moment and begins anew.
-                queue = queueOf(drafts.get(0).message());
+                queue = queueOf(records.get(0).message());
             }
-            Appended appended = write(drafts, queue);
-            next = queue.next();
-            if (settings.syncFlush()) {
-                future = hand(appended, queue, next, wait);
-            } else {
-                log.confirmedTo(log.end());
-                queue.publish(next);
-                future = CompletableFuture.completedFuture(appended);
-            }
+            future = tracker.track(queue, write(records, queue), wait);
+            end = log.end();
         } catch (IOException failure) {
             // Nothing has changed: the next one may find the disk in a better state.
             throw unavailable(failure);
@@ -152,20 +193,88 @@ final class LogWriter {
             lock.unlock();
         }
         if (!settings.syncFlush()) {
-            announce(queue, next);
+            tracker.storedTo(end);
         }
         return future;
     }
 
-    /** Says that a queue can be read up to an offset. That nobody can hear it changes nothing: the messages are stored. */
-    void announce(ConsumeQueue queue, long next) {
+    /** Appends records of another replica as they are. Blocks while too much waits for a synchronous flush. */
+    void append(RawBatch batch) throws IOException {
+        awaitStored(batch.offset() - MOST_STAGED_BYTES / 4);
+        lock.lock();
         try {
-            arrivals.arrived(queue.name().topic(), queue.name().queueId(), next);
-        } catch (RuntimeException failure) {
-            if (!unheard) {
-                LOG.error("arrival of messages not heard, said once queue=[{}]", queue.name(), failure);
+            if (fence == null || batch.offset() != log.end()) {
+                throw new IOException("cannot append at offset " + batch.offset() + ": the log ends at " + log.end()
+                        + (fence == null ? " and belongs to a master" : ""));
             }
-            unheard = true;
+            requireHealthy();
+            admit();
+            writeRaw(batch);
+        } catch (StoreRefused refused) {
+            throw new IOException(refused.getMessage(), refused);
+        } finally {
+            lock.unlock();
+        }
+        if (!settings.syncFlush()) {
+            tracker.storedTo(batch.end());
+        }
+    }
+
+    private void writeRaw(RawBatch batch) throws IOException {
+        Segment segment = log.segmentFor(batch.offset());
+        int size = batch.bytes().remaining();
+        if (settings.syncFlush()) {
+            WriteBuffer staging = stagingFor(segment, batch.offset(), size);
+            staging.bytes().put(staging.index(batch.offset()), batch.bytes(), 0, size);
+            complete(staging, size);
+        } else {
+            segment.writeOrClear(batch.bytes().duplicate(), segment.index(batch.offset()));
+        }
+        try {
+            for (MessageRecord record : batch.records()) {
+                String topic = record.topic();
+                if (dispatcher.belongsInQueue(record, topic)) {
+                    ConsumeQueue queue = queues.findOrCreate(topic, record.queueId());
+                    if (!dispatcher.dispatch(queue, record)) {
+                        LOG.error("impossible queue offset, record skipped offset=[{}]", record.physicalOffset());
+                    }
+                    tracker.track(queue);
+                }
+                lastRecord = record.physicalOffset();
+                lastStoreMillis = record.storeMillis();
+            }
+        } catch (IOException failure) {
+            // The log has records that the queues lack; recovery dispatches them.
+            failed(failure);
+            throw failure;
+        }
+        dispatcher.reportMisplaced();
+        log.endsAt(batch.end());
+    }
+
+    /** Blocks until the group commit has reached an offset. */
+    void awaitStored(long offset) throws IOException {
+        if (!settings.syncFlush() || tracker.stored() >= offset) {
+            return;
+        }
+        lock.lock();
+        try {
+            while (tracker.stored() < offset) {
+                requireHealthy();
+                committed.await(1, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for a flush", stop);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void requireHealthy() throws IOException {
+        StoreRefused why = failure();
+        if (why != null) {
+            throw new IOException(why.getMessage());
         }
     }
 
@@ -213,21 +322,32 @@ final class LogWriter {
         }
     }
 
-    private void refuseIfNeeded() {
-        StoreRefused why = refusal();
+    private void refuseIfNeeded(boolean state) {
+        StoreRefused why = fence;
+        if (why == null) {
+            why = state ? failure() : refusal();
+        }
         if (why != null) {
             throw why;
         }
     }
 
-    /** Why nothing is taken at present; null when messages are. */
+    /** Why the disk accepts no messages at present; null if it does. */
     @Nullable
     StoreRefused refusal() {
-        StoreRefused why = broken;
-        if (why == null) {
-            why = closed ? closedNow() : stuck;
-        }
+        StoreRefused why = failure();
         return why == null ? refusal : why;
+    }
+
+    /** Why the role accepts no messages; null on a master. */
+    @Nullable
+    StoreRefused fenced() {
+        return fence;
+    }
+
+    private @Nullable StoreRefused failure() {
+        StoreRefused why = broken;
+        return why != null ? why : closed ? closedNow() : stuck;
     }
 
     private static StoreRefused busy(String why) {
@@ -235,7 +355,7 @@ final class LogWriter {
                 StoreRefused.Reason.BUSY, "[PC_SYNCHRONIZED]broker busy: " + why + "; try again, or another broker");
     }
 
-    private static StoreRefused closedNow() {
+    static StoreRefused closedNow() {
         return new StoreRefused(StoreRefused.Reason.CLOSED, "the store is stopping; send to another broker");
     }
 
@@ -262,12 +382,9 @@ final class LogWriter {
     StoreRefused hold(IOException failure) {
         StoreRefused why = unavailable(failure);
         stuck = why;
-        lock.lock();
-        try {
-            pending.forEach(item -> item.fail(why));
-        } finally {
-            lock.unlock();
-        }
+        // Waits for an append in progress.
+        long end = mark().end();
+        tracker.failAfter(settings.syncFlush() ? tracker.stored() : end, why);
         return why;
     }
 
@@ -291,10 +408,10 @@ final class LogWriter {
         }
     }
 
-    private Appended write(List<Draft> drafts, ConsumeQueue queue) throws IOException {
+    private Appended write(List<RecordEncoder> records, ConsumeQueue queue) throws IOException {
         int total = 0;
-        for (Draft draft : drafts) {
-            total = Math.addExact(total, draft.size());
+        for (RecordEncoder encoder : records) {
+            total = Math.addExact(total, encoder.size());
         }
         if (total > settings.longestRecord()) {
             throw new StoreRefused(
@@ -304,36 +421,30 @@ final class LogWriter {
         }
         Segment segment = segmentFor(total);
         long at = log.end();
-        Staging staging = stagingFor(segment, at, total);
+        WriteBuffer staging = stagingFor(segment, at, total);
         ByteBuffer target = staging.bytes();
         int index = staging.index(at);
         long wall = clock.wallMillis();
         long millis = lastStoreMillis - wall > MOST_BACK_MILLIS ? wall : Math.max(lastStoreMillis, wall);
         lastStoreMillis = millis;
-        long[] offsets = new long[drafts.size()];
+        long[] offsets = new long[records.size()];
         long first = queue.next();
-        queue.makeRoom(offsets.length);
+        queue.ensureCapacity(offsets.length);
         int queued = 0;
         for (int i = 0; i < offsets.length; i++) {
-            Draft draft = drafts.get(i);
+            RecordEncoder encoder = records.get(i);
             offsets[i] = at;
-            draft.write(target, index, draft.isQueued() ? first + queued++ : 0, at, millis);
-            at += draft.size();
-            index += draft.size();
+            encoder.write(target, index, encoder.isQueued() ? first + queued++ : 0, at, millis);
+            at += encoder.size();
+            index += encoder.size();
         }
         complete(staging, total);
         for (int i = 0; i < offsets.length; i++) {
-            if (drafts.get(i).isQueued()) {
-                queues.append(
-                        queue,
-                        offsets[i],
-                        drafts.get(i).size(),
-                        drafts.get(i).queueCode().at(millis));
-            }
+            dispatcher.dispatch(queue, records.get(i), offsets[i], millis);
         }
         lastRecord = offsets[offsets.length - 1];
         log.endsAt(at);
-        return new Appended(offsets, first, millis, total, true);
+        return new Appended(offsets, first, millis, total, Appended.Outcome.COMPLETE);
     }
 
     /** The segment with room for some bytes at the log's end; a full one is closed with a blank record. */
@@ -344,7 +455,7 @@ final class LogWriter {
         if (size + RecordFormat.BLANK_BYTES <= left) {
             return segment;
         }
-        Staging staging = stagingFor(segment, end, RecordFormat.BLANK_BYTES);
+        WriteBuffer staging = stagingFor(segment, end, RecordFormat.BLANK_BYTES);
         staging.bytes().putLong(staging.index(end), ((long) left << 32) | (RecordFormat.BLANK & 0xFFFF_FFFFL));
         complete(staging, RecordFormat.BLANK_BYTES);
         log.endsAt(segment.end());
@@ -352,38 +463,41 @@ final class LogWriter {
     }
 
     /** Where records are put together that are to be at an offset. */
-    private Staging stagingFor(Segment segment, long at, int size) throws IOException {
+    private WriteBuffer stagingFor(Segment segment, long at, int size) throws IOException {
         if (!settings.syncFlush()) {
             segment.reserve(segment.index(at), size + RecordFormat.BLANK_BYTES);
             return unused(segment, at, size);
         }
-        Staging last = staged.peekLast();
-        if (last != null && last.hasRoomFor(segment, at, size)) {
+        WriteBuffer last = staged.peekLast();
+        if (last != null && last.hasCapacityFor(segment, at, size)) {
             return last;
         }
         if (stagedBytes + size > MOST_STAGED_BYTES && stagedBytes > 0) {
             throw busy(stagedBytes + " bytes wait for the disk");
         }
-        Staging added = unused(segment, at, size);
+        WriteBuffer added = unused(segment, at, size);
         staged.add(added);
         return added;
     }
 
-    private Staging unused(Segment segment, long at, int size) {
-        Staging there = size <= STAGING_BYTES ? spare.poll() : null;
-        return there == null ? new Staging(Math.max(STAGING_BYTES, size), segment, at) : there.restart(segment, at);
+    private WriteBuffer unused(Segment segment, long at, int size) {
+        WriteBuffer there = size <= STAGING_BYTES ? spare.poll() : null;
+        return there == null ? new WriteBuffer(Math.max(STAGING_BYTES, size), segment, at) : there.restart(segment, at);
     }
 
-    private void keep(Staging staging) {
+    private void keep(WriteBuffer staging) {
         if (staging.capacity() == STAGING_BYTES && spare.size() < 2) {
             spare.add(staging);
         }
     }
 
     /** More records are ready: they are written, or go with the next group. */
-    private void complete(Staging staging, int size) throws IOException {
+    private void complete(WriteBuffer staging, int size) throws IOException {
         staging.add(size);
         if (settings.syncFlush()) {
+            if (stagedBytes == 0) {
+                beginGroup();
+            }
             stagedBytes += size;
             return;
         }
@@ -394,18 +508,15 @@ final class LogWriter {
         }
     }
 
-    private CompletableFuture<Appended> hand(Appended appended, ConsumeQueue queue, long next, boolean wait) {
-        CompletableFuture<Appended> future = new CompletableFuture<>();
-        long now = clock.monotonicNanos();
-        if (pending.isEmpty() && !waited) {
-            oldestPendingNanos = now;
+    private void beginGroup() {
+        firstStagedNanos = clock.monotonicNanos();
+        if (!waited) {
+            oldestPendingNanos = firstStagedNanos;
             waited = true;
         }
-        pending.add(new Pending(appended, queue, next, wait, future, now));
         if (idle) {
             work.signal();
         }
-        return future;
     }
 
     /**
@@ -417,7 +528,7 @@ final class LogWriter {
     Group take() throws InterruptedException {
         lock.lock();
         try {
-            while (pending.isEmpty()) {
+            while (stagedBytes == 0) {
                 waited = false;
                 if (closed) {
                     return null;
@@ -426,11 +537,11 @@ final class LogWriter {
                 work.await();
                 idle = false;
             }
-            Group group = new Group(List.copyOf(staged), pending, log.end());
-            oldestPendingNanos = pending.get(0).sinceNanos();
+            Group group = new Group(List.copyOf(staged), log.end());
+            oldestPendingNanos = firstStagedNanos;
             staged.clear();
             stagedBytes = 0;
-            pending = new ArrayList<>();
+
             return group;
         } finally {
             lock.unlock();
@@ -442,18 +553,7 @@ final class LogWriter {
         lock.lock();
         try {
             group.staged().forEach(this::keep);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Those who wait longer than a time, by the monotonic clock. */
-    List<Pending> overdue(long nowNanos, long limitNanos) {
-        lock.lock();
-        try {
-            return pending.stream()
-                    .filter(item -> nowNanos - item.sinceNanos() >= limitNanos)
-                    .toList();
+            committed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -475,16 +575,7 @@ final class LogWriter {
      *
      * @param end of the log behind them
      */
-    record Group(List<Staging> staged, List<Pending> pending, long end) {}
-
-    /**
-     * How far the log was at an instant.
-     *
-     * @param end of it
-     * @param storeMillis of its last record
-     * @param lastRecord where that begins, or one shortly before it; negative when none is known
-     */
-    record Mark(long end, long storeMillis, long lastRecord) {}
+    record Group(List<WriteBuffer> staged, long end) {}
 
     void configure(StoreSettings next) {
         settings = next;

@@ -5,6 +5,18 @@ import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.internal.file.StoreDirectory;
+import io.pharos.store.internal.index.IndexHeader;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.internal.replica.AckPolicy;
+import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +54,7 @@ public final class MessageStore implements AutoCloseable {
 
     private volatile StoreSettings settings;
     private Scheduler.@Nullable Cancellation periodicFlush;
-    private final StoreFolder folder;
+    private final StoreDirectory folder;
     private final CommitLog log;
     private final Queues queues;
     private final QueueReader reader;
@@ -53,14 +65,16 @@ public final class MessageStore implements AutoCloseable {
     private final Retention retention;
     private final EventLoop flushing;
     private final EventLoop indexing;
+    private final ReplicaLog replica;
+    private final TopicDeletion deletion;
     private volatile boolean clean;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final StoreOpening.Opened opened;
+    private final StoreLoader.Opened opened;
 
     private MessageStore(
             StoreSettings settings,
-            StoreFolder folder,
-            StoreOpening.Opened opened,
+            StoreDirectory folder,
+            StoreLoader.Opened opened,
             QueueReader reader,
             LogWriter writer,
             Retention retention,
@@ -75,9 +89,12 @@ public final class MessageStore implements AutoCloseable {
         queues = opened.queues();
         flusher = new LogFlusher(log, settings, clock, writer);
         checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
-        commit = settings.syncFlush() ? new GroupCommit(writer, log, clock) : null;
+        commit = settings.syncFlush() ? new GroupCommit(writer, log) : null;
         flushing = new EventLoop("store-flush");
         indexing = new EventLoop("store-index");
+        deletion = new TopicDeletion(queues, writer, this::checkpoint);
+        Truncation truncation = new Truncation(opened, writer, flusher, checkpoints, indexing);
+        replica = new StoreReplica(opened, writer, flusher, retention, truncation, folder.crashed());
     }
 
     /** As the other, with the original's {@link RetentionSettings}. */
@@ -114,11 +131,48 @@ public final class MessageStore implements AutoCloseable {
             ArrivalListener arrivals,
             DiskSpace disk)
             throws IOException {
+        return load(settings, retention, limits, memoryBytes, clock, arrivals, disk)
+                .begin();
+    }
+
+    /** Opens a fenced store in which records after the last checkpoint stay hidden until the replicas confirm them. */
+    public static MessageStore openUnconfirmed(
+            StoreSettings settings,
+            RetentionSettings retention,
+            ReadLimits limits,
+            long memoryBytes,
+            Clock clock,
+            ArrivalListener arrivals)
+            throws IOException {
+        MessageStore store = load(settings, retention, limits, memoryBytes, clock, arrivals, DiskSpace.system());
+        store.replica.fence("the broker has no role yet; send to another broker");
+        store.replica.policy(AckPolicy.CONFIRMED, settings.syncTimeout());
+        try {
+            store.writer
+                    .tracker()
+                    .unconfirm(
+                            Math.max(store.logStart(), store.opened.checkpoint().end()), store.queues.opened());
+        } catch (IOException failure) {
+            store.close();
+            throw failure;
+        }
+        return store.begin();
+    }
+
+    private static MessageStore load(
+            StoreSettings settings,
+            RetentionSettings retention,
+            ReadLimits limits,
+            long memoryBytes,
+            Clock clock,
+            ArrivalListener arrivals,
+            DiskSpace disk)
+            throws IOException {
         long began = clock.monotonicNanos();
-        StoreFolder folder = StoreFolder.open(settings.root(), settings.commitLog());
+        StoreDirectory folder = StoreDirectory.open(settings.root(), settings.commitLog());
         try {
             Retention.deleteRest(settings.root());
-            StoreOpening.Opened opened = new StoreOpening(settings, folder.crashed()).open();
+            StoreLoader.Opened opened = new StoreLoader(settings.layout(), folder.crashed()).open();
             opened.report().forEach(line -> LOG.warn("store put right what=[{}]", line));
             LOG.info(
                     "store opened folder=[{}] crashed=[{}] from=[{}] to=[{}] recordsRead=[{}] millis=[{}]",
@@ -132,22 +186,19 @@ public final class MessageStore implements AutoCloseable {
             QueueReader reader = new QueueReader(opened.log(), opened.queues(), limits, memoryBytes);
             LogWriter writer = new LogWriter(opened, settings, clock, arrivals);
             Retention keeper = new Retention(settings, retention, opened, writer, disk, clock);
-            MessageStore store = new MessageStore(settings, folder, opened, reader, writer, keeper, clock);
-            store.begin();
-            return store;
+            return new MessageStore(settings, folder, opened, reader, writer, keeper, clock);
         } catch (IOException | RuntimeException failure) {
             folder.close();
             throw failure;
         }
     }
 
-    private void begin() {
+    private MessageStore begin() {
         retention.look();
+        flushing.every(OVERDUE_PERIOD, () -> writer.tracker().expire(settings.syncTimeout()));
         if (commit != null) {
             commit.start();
-            flushing.every(
-                    OVERDUE_PERIOD,
-                    () -> commit.answerOverdue(settings.syncTimeout().toNanos()));
+
         } else {
             periodicFlush = flushing.every(settings.flushInterval(), flusher::flushIfDue);
         }
@@ -166,6 +217,12 @@ public final class MessageStore implements AutoCloseable {
         indexing.every(WRITE_PERIOD, () -> retention.step(checkpoints));
         indexing.every(LOOK_PERIOD, retention::look);
         indexing.every(CHECKPOINT_PERIOD, checkpoints::make);
+        return this;
+    }
+
+    /** The commit log as bytes, for replication. */
+    public ReplicaLog log() {
+        return replica;
     }
 
     /** Records that had to be read to open the folder, because the last checkpoint did not vouch for them. */
@@ -188,16 +245,26 @@ public final class MessageStore implements AutoCloseable {
      * @throws StoreRefused when it is not taken; nothing was stored then
      */
     public CompletableFuture<Appended> append(Message message, boolean wait) {
-        return writer.append(List.of(draft(message)), wait);
+        return writer.append(List.of(encoder(message)), wait);
     }
 
     /** Stores messages of one queue together, one behind the other; all or none. See {@link #append}. */
     public CompletableFuture<Appended> appendAll(List<Message> messages, boolean wait) {
-        return writer.append(messages.stream().map(this::draft).toList(), wait);
+        return writer.append(messages.stream().map(this::encoder).toList(), wait);
     }
 
-    private Draft draft(Message message) {
-        return Draft.of(message, settings.storeHost(), settings.longestRecord(), settings.delays());
+    /** Stores a record of broker state. As {@link #append} with waiting, but accepted above the disk usage limit. */
+    public CompletableFuture<Appended> appendState(Message message) {
+        return writer.append(List.of(encoder(message)), true, true);
+    }
+
+    private RecordEncoder encoder(Message message) {
+        RecordEncoder encoder = RecordEncoder.of(message, settings.storeHost(), settings.delays());
+        String problem = encoder.problem(settings.longestRecord());
+        if (problem != null) {
+            throw new StoreRefused(StoreRefused.Reason.ILLEGAL, "the message was not stored: " + problem);
+        }
+        return encoder;
     }
 
     /**
@@ -353,6 +420,11 @@ public final class MessageStore implements AutoCloseable {
         return Optional.ofNullable(writer.refusal());
     }
 
+    /** Why the broker's role accepts no messages; empty on a master. */
+    public Optional<StoreRefused> fenced() {
+        return Optional.ofNullable(writer.fenced());
+    }
+
     /** Messages that were asked for since the start and not given out, because the disk has damaged them; 10,000 at most. */
     public int damagedMessages() {
         return reader.damaged();
@@ -375,7 +447,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** Offset up to which the log is on the disk. */
     public long flushedTo() {
-        return settings.syncFlush() ? log.confirmed() : flusher.flushedTo();
+        return flusher.flushedTo();
     }
 
     /** How long the append that is under way has been; 0 when none is. Milliseconds. */
@@ -453,15 +525,12 @@ public final class MessageStore implements AutoCloseable {
      * @param gone runs as soon as nobody finds the queues, for what else must not be left to a new topic of the name
      */
     public void deleteQueues(String topic, Runnable gone) throws IOException {
-        List<QueueName> unopened = queues.unopened(topic);
-        boolean known = writer.whileNobodyAppends(() -> queues.forget(topic, unopened));
-        gone.run();
-        // Whoever deletes a topic again may do so because the disk did not take it the first time.
-        boolean wasThere = known || queues.begun(topic) > 0 || queues.isLeaving(topic);
-        if (wasThere && (!checkpoints.makeWhole(WHOLE_CHECKPOINT) || queues.isLeaving(topic))) {
-            throw new IOException(
-                    "the queues of " + topic + " are deleted, but a crash may bring them back; see the log");
-        }
+        deletion.delete(topic, gone);
+    }
+
+    /** Replays the deletion of a topic at an offset of the log. Queues created since then stay. Waits for the disk. */
+    public void deleteQueuesBefore(String topic, long logOffset) throws IOException {
+        deletion.deleteBefore(topic, logOffset);
     }
 
     /** Brings everything to the disk and notes it, so that a start after a crash begins here; false when that failed. */
@@ -493,6 +562,7 @@ public final class MessageStore implements AutoCloseable {
             if (commit != null) {
                 commit.join();
             }
+            writer.tracker().failAfter(0, LogWriter.closedNow());
             flushing.close();
             indexing.close();
             opened.keys().close();

@@ -1,6 +1,13 @@
 package io.pharos.store;
 
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.queue.QueueSearch;
+import io.pharos.store.internal.queue.Queues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -143,7 +150,7 @@ final class QueueReader {
         }
         // Files that were deleted this moment, by age or with their topic, are no loss: the next read says what became
         // of them.
-        if (i == 0 && from >= queue.first() && !queue.isDead()) {
+        if (i == 0 && from >= queue.first() && !queue.isDeleted()) {
             throw lost(queue, from);
         }
         long next = from + i;
@@ -167,7 +174,7 @@ final class QueueReader {
     }
 
     /** Adds the record of an entry when it is the one that the entry means, and whole as far as the disk was asked for it. */
-    private boolean add(Found found, QueueName queue, Entries entries, int i) throws IOException {
+    private boolean add(Found found, QueueKey queue, Entries entries, int i) throws IOException {
         long physical = entries.physical(i);
         Segment segment = log.segmentOf(physical);
         boolean held = segment != null && found.holds(segment);
@@ -268,7 +275,7 @@ final class QueueReader {
         long found;
         do {
             from = min(queue);
-            found = queue.search(from, queue.readable(), millis, this::storeMillis);
+            found = QueueSearch.search(queue, from, queue.readable(), millis, this::storeMillis);
         } while (from < queue.first());
         return found;
     }

@@ -3,6 +3,14 @@ package io.pharos.store;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.internal.file.FileDeleter;
+import io.pharos.store.internal.index.KeyIndex;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +54,7 @@ final class Retention {
     private final LogWriter writer;
     private final DiskSpace disk;
     private final Clock clock;
+    private final List<LongSupplier> pins = new CopyOnWriteArrayList<>();
 
     /** Segments that are nobody's to find, and that somebody may still read. */
     private final List<Segment> leaving = new ArrayList<>();
@@ -52,10 +63,10 @@ final class Retention {
     private @Nullable Segment removed;
 
     /** Files whose space is not given back yet. */
-    private final Remains remains = new Remains();
+    private final FileDeleter remains = new FileDeleter();
 
     /** Queues that may have files of messages that are gone. */
-    private Iterator<QueueName> followers = Collections.emptyIterator();
+    private Iterator<QueueKey> followers = Collections.emptyIterator();
 
     /** Of the first segment, once there is one behind it: a disk may take seconds to say that it cannot read. */
     private @Nullable Age age;
@@ -76,7 +87,7 @@ final class Retention {
     Retention(
             StoreSettings store,
             RetentionSettings settings,
-            StoreOpening.Opened opened,
+            StoreLoader.Opened opened,
             LogWriter writer,
             DiskSpace disk,
             Clock clock) {
@@ -119,6 +130,11 @@ final class Retention {
     /** Deletes what is older than it has to be, whatever the hour. */
     void deleteExpired() {
         requested = true;
+    }
+
+    /** Keeps everything from the supplied offset on. */
+    void pin(LongSupplier offset) {
+        pins.add(offset);
     }
 
     /** How full the fuller of the disks is, in percent; -1 when that is not known. */
@@ -179,7 +195,7 @@ final class Retention {
             }
             failing = true;
         }
-        giveBack();
+        reclaim();
         try {
             for (int i = 0; i < QUEUES_PER_STEP && followers.hasNext(); i++) {
                 queues.dropBefore(followers.next(), log.start());
@@ -228,8 +244,10 @@ final class Retention {
             requested &= expired;
             return null;
         }
-        boolean isWritten = segments[0].end() <= log.confirmed();
-        Segment first = isWritten && mayGo(segments[0], checkpoints) ? log.removeFirst(log.confirmed()) : null;
+        long keepFrom = pins.stream().mapToLong(LongSupplier::getAsLong).reduce(log.confirmed(), Math::min);
+        Segment first = segments[0].end() <= keepFrom && mayGo(segments[0], checkpoints)
+                ? log.removeFirst(log.confirmed())
+                : null;
         if (first == null) {
             return null;
         }
@@ -312,14 +330,14 @@ final class Retention {
                 .getHour();
     }
 
-    private void giveBack() {
+    private void reclaim() {
         for (Segment segment : List.copyOf(leaving)) {
             if (segment.isFree()) {
                 leaving.remove(segment);
                 remains.add(segment.file(), segment::shrink);
             }
         }
-        if (remains.giveBack()) {
+        if (remains.reclaim()) {
             look();
         }
     }

@@ -2,6 +2,8 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
+import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.recovery.StoreLayout;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -37,7 +39,7 @@ public record StoreSettings(
         DelayLevels delays,
         KeyIndexSettings keyIndex) {
     /** Bytes of a consume queue's entry. */
-    static final int ENTRY_BYTES = 20;
+    static final int ENTRY_BYTES = Entries.BYTES;
 
     private static final int MIN_SEGMENT = 64 * 1024;
     private static final int MAX_SEGMENT = 1 << 30;
@@ -135,10 +137,14 @@ public record StoreSettings(
     }
 
     Path queueFolder() {
-        return root.resolve("consumequeue");
+        return layout().queueDirectory();
     }
 
     Path indexFolder() {
-        return root.resolve("index");
+        return layout().indexDirectory();
+    }
+
+    StoreLayout layout() {
+        return new StoreLayout(root, commitLog, segmentBytes, queueFileEntries, delays, keyIndex.layout());
     }
 }

@@ -3,6 +3,11 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.pharos.store.internal.file.Checkpoint;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -24,15 +29,14 @@ class CheckpointsTest {
     void theLastOneIsNeverFurtherBackThanTheOriginalLooks() throws Exception {
         StoreSettings settings = StoreRig.settings(folder);
         ManualClock clock = new ManualClock();
-        StoreOpening.Opened opened = new StoreOpening(settings, false).open();
+        StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         LogWriter writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         LogFlusher flusher = new LogFlusher(opened.log(), settings, clock, writer);
         Checkpoints checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
         try (CommitLog log = opened.log()) {
             for (int number = 0; log.end() < 3L * THEIR_SEGMENTS * StoreRig.SEGMENT; number++) {
-                Draft draft =
-                        Draft.of(Deed.message(number), StoreRig.BROKER, settings.longestRecord(), settings.delays());
-                writer.append(List.of(draft), false).join();
+                RecordEncoder encoder = RecordEncoder.of(Deed.message(number), StoreRig.BROKER, settings.delays());
+                writer.append(List.of(encoder), false).join();
                 checkpoints.write();
                 assertThat(log.end() - position())
                         .as("bytes behind the last checkpoint")

@@ -3,6 +3,11 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.queue.OpenFiles;
+import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,7 +44,7 @@ class ConsumeQueueTest {
     }
 
     private ConsumeQueue queue(Path files) {
-        return new ConsumeQueue(new QueueName("T", 0), files, FILE_ENTRIES, new OpenFiles(1), inMemory);
+        return new ConsumeQueue(new QueueKey("T", 0), files, FILE_ENTRIES, new OpenFiles(1), inMemory);
     }
 
     private static void append(ConsumeQueue queue, int messages) {
@@ -163,7 +168,7 @@ class ConsumeQueueTest {
     void entriesInMemoryAreCountedWhateverBecomesOfThem() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, 25);
-        queue.cutFrom(22);
+        queue.truncate(22);
         assertThat(inMemory).hasValue(22);
         queue.write(5 * MESSAGE);
         assertThat(inMemory).hasValue(17);
@@ -171,7 +176,7 @@ class ConsumeQueueTest {
         assertThatThrownBy(() -> queue.write(Long.MAX_VALUE)).isInstanceOf(IOException.class);
         assertThat(inMemory).as("a full file could not be synced").hasValue(17);
         disk.refuses = false;
-        queue.cutFrom(3);
+        queue.truncate(3);
         assertThat(inMemory).hasValue(0);
         append(queue, 4);
         queue.begin(100);

@@ -7,6 +7,11 @@ import com.sun.management.ThreadMXBean;
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.queue.OpenFiles;
+import io.pharos.store.internal.queue.QueueFiles;
+import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
@@ -199,7 +204,7 @@ class DamagedFolderTest {
             }
         };
         StoreSettings measured = StoreRig.settings(disk.wrapPath(small.root())).withSizes(StoreRig.SEGMENT, 1_000_000);
-        StoreOpening.Opened opened = new StoreOpening(measured, true).open();
+        StoreLoader.Opened opened = new StoreLoader(measured.layout(), true).open();
         assertThat(opened.queues().findOrCreate("T", 0).next()).isEqualTo((1 << 20) + 2);
         assertThat(largest.get()).as("bytes of entries that were in memory").isBetween(1 << 20, 11_000_000);
         opened.queues().close();
@@ -425,7 +430,8 @@ class DamagedFolderTest {
         WornDisk disk = new WornDisk("consumequeue/" + Deed.TOPIC + "/2");
         int last = (MESSAGES / Deed.QUEUES - 1) % StoreRig.ENTRIES;
         disk.setBad((long) last * StoreSettings.ENTRY_BYTES);
-        StoreOpening.Opened opened = new StoreOpening(StoreRig.settings(disk.wrapPath(crashed)), false).open();
+        StoreLoader.Opened opened =
+                new StoreLoader(StoreRig.settings(disk.wrapPath(crashed)).layout(), false).open();
         assertThat(opened.report())
                 .singleElement()
                 .asString()
@@ -736,7 +742,7 @@ class DamagedFolderTest {
         StoreRig.open(settings).close();
         Loss.MANIFEST_AND_QUEUES.strike(settings);
         handOver(settings);
-        StoreOpening.Opened interrupted = new StoreOpening(settings, false).open();
+        StoreLoader.Opened interrupted = new StoreLoader(settings.layout(), false).open();
         interrupted.queues().write(sent.get(MESSAGES / 2).physicalOffset(0));
         interrupted.queues().close();
         interrupted.log().close();
@@ -774,7 +780,7 @@ class DamagedFolderTest {
             assertThat(StoreRig.bodies(store, "T", 0)).isEqualTo(bodies);
         }
         Loss.ALL.strike(theirs);
-        StoreOpening.Opened interrupted = new StoreOpening(theirs, false).open();
+        StoreLoader.Opened interrupted = new StoreLoader(theirs.layout(), false).open();
         interrupted.queues().close();
         interrupted.log().close();
         try (MessageStore store = StoreRig.open(theirs)) {
@@ -790,7 +796,8 @@ class DamagedFolderTest {
             Path folder = root.resolve("again-" + seed);
             StoreRig.copy(crashed, folder);
             FaultyDisk disk = new FaultyDisk(folder);
-            StoreOpening.Opened opened = new StoreOpening(StoreRig.settings(disk.root()), true).open();
+            StoreLoader.Opened opened =
+                    new StoreLoader(StoreRig.settings(disk.root()).layout(), true).open();
             opened.queues().write(opened.log().end());
             Path left = root.resolve("left-" + seed);
             disk.losePower(new SplittableRandom(seed), left);

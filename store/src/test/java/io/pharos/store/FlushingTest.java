@@ -2,6 +2,8 @@ package io.pharos.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.HangingDisk;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
@@ -24,19 +26,19 @@ class FlushingTest {
     /** A log with its writer, and nothing that works by itself. */
     private final class Log implements AutoCloseable {
         private final StoreSettings settings;
-        private final StoreOpening.Opened opened;
+        private final StoreLoader.Opened opened;
         private final LogWriter writer;
 
         Log(Path root, boolean sync) throws IOException {
             settings = StoreRig.settings(root).withSyncFlush(sync);
-            opened = new StoreOpening(settings, false).open();
+            opened = new StoreLoader(settings.layout(), false).open();
             writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         }
 
         CompletableFuture<Appended> append(String body) {
-            Draft draft = Draft.of(
-                    StoreRig.message("T", 0, body), StoreRig.BROKER, settings.longestRecord(), settings.delays());
-            return writer.append(List.of(draft), true);
+            RecordEncoder encoder =
+                    RecordEncoder.of(StoreRig.message("T", 0, body), StoreRig.BROKER, settings.delays());
+            return writer.append(List.of(encoder), true);
         }
 
         long end() {
@@ -72,7 +74,7 @@ class FlushingTest {
     void allThatComeWhileTheDiskIsBusyGoToItTogether() throws Exception {
         HangingDisk disk = new HangingDisk(folder);
         try (Log log = new Log(disk.root(), true)) {
-            GroupCommit commit = new GroupCommit(log.writer, log.opened.log(), clock);
+            GroupCommit commit = new GroupCommit(log.writer, log.opened.log());
             commit.start();
             log.append("first").get(60, TimeUnit.SECONDS);
             int before = disk.syncs();

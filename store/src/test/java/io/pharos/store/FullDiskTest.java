@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
+import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.internal.log.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

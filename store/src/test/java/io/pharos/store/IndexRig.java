@@ -2,6 +2,10 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.store.internal.index.KeyIndex;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +25,7 @@ final class IndexRig {
 
     final ManualClock clock = new ManualClock();
     private final StoreSettings settings;
-    private StoreOpening.Opened opened;
+    private StoreLoader.Opened opened;
     private LogWriter writer;
     private Checkpoints checkpoints;
     private long checkpointed;
@@ -32,7 +36,7 @@ final class IndexRig {
     }
 
     private void open(boolean crashed) throws IOException {
-        opened = new StoreOpening(settings, crashed).open();
+        opened = new StoreLoader(settings.layout(), crashed).open();
         writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         LogFlusher flusher = new LogFlusher(opened.log(), settings, clock, writer);
         checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
@@ -46,8 +50,8 @@ final class IndexRig {
         MessageProperties.append(properties, MessageProperties.TAGS, tag);
         Message message = new Message(
                 topic, 0, 0, 0, 0, StoreRig.PRODUCER, 0, 0, properties.toString(), ByteBuffer.allocate(100));
-        Draft draft = Draft.of(message, StoreRig.BROKER, settings.longestRecord(), settings.delays());
-        return writer.append(List.of(draft), false).join().physicalOffset(0);
+        RecordEncoder encoder = RecordEncoder.of(message, StoreRig.BROKER, settings.delays());
+        return writer.append(List.of(encoder), false).join().physicalOffset(0);
     }
 
     /** Lets the index follow the log, and fill what it lacks. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.FileOps;
+import io.pharos.store.internal.file.FileDeleter;
+import io.pharos.store.internal.index.IndexFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +43,11 @@ class KeyIndexTest {
         FaultyDisk disk = new FaultyDisk(folder);
         Path file = disk.root().resolve("20260101000000000");
         disk.setFull(true);
-        assertThatThrownBy(() -> IndexFile.create(file, IndexRig.SMALL, 0, 0)).hasMessageContaining("No space left");
+        assertThatThrownBy(() -> IndexFile.create(file, IndexRig.SMALL.layout(), 0, 0))
+                .hasMessageContaining("No space left");
         disk.setFull(false);
-        assertThat(IndexFile.create(file, IndexRig.SMALL, 0, 0).hasRoomFor(1)).isTrue();
+        assertThat(IndexFile.create(file, IndexRig.SMALL.layout(), 0, 0).hasCapacityFor(1))
+                .isTrue();
     }
 
     /** Anything that may happen to a store, in any order, against a list of what was stored. */
@@ -203,17 +207,18 @@ class KeyIndexTest {
             taken.add(folder.resolve("deleted-" + number));
             return taken.get(taken.size() - 1);
         };
-        rig.index().takeBefore(middle, places, new Remains());
+        rig.index().takeBefore(middle, places, new FileDeleter());
         assertThat(taken)
                 .hasSize(before - rig.files().size())
-                .allSatisfy(file ->
-                        assertThat(file).as("its space is given back later").hasSize(IndexRig.SMALL.fileBytes()));
+                .allSatisfy(file -> assertThat(file)
+                        .as("its space is given back later")
+                        .hasSize(IndexRig.SMALL.layout().fileBytes()));
         assertThat(rig.files()).hasSizeBetween(before / 2 - 1, before / 2 + 2);
         assertThat(rig.find(KeyQuery.of("T", "K", 1000)))
                 .hasSizeBetween(50, 62)
                 .last()
                 .isNotEqualTo(middle);
-        rig.index().takeBefore(Long.MAX_VALUE, places, new Remains());
+        rig.index().takeBefore(Long.MAX_VALUE, places, new FileDeleter());
         assertThat(rig.files()).as("the last one stays").hasSize(1);
     }
 

@@ -3,6 +3,7 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
+import io.pharos.store.internal.log.Segment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,15 +77,12 @@ class PowerLossTest {
 
     /** Leaves messages that are on the disk, and their entries in files that are not. */
     private static void writeAndDie(StoreSettings settings, int messages) throws Exception {
-        StoreOpening.Opened opened = new StoreOpening(settings, false).open();
+        StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         LogWriter writer = new LogWriter(opened, settings, Clock.system(), (topic, queue, next) -> {});
         for (int number = 0; number < messages; number++) {
-            Draft draft = Draft.of(
-                    StoreRig.message("T", 0, "" + number),
-                    StoreRig.BROKER,
-                    settings.longestRecord(),
-                    settings.delays());
-            writer.append(List.of(draft), false).join();
+            RecordEncoder encoder =
+                    RecordEncoder.of(StoreRig.message("T", 0, "" + number), StoreRig.BROKER, settings.delays());
+            writer.append(List.of(encoder), false).join();
         }
         opened.log().segments()[0].sync();
         opened.queues().write(opened.log().end());
@@ -142,7 +142,8 @@ class PowerLossTest {
             Path cut = root.resolve("cut-" + seed);
             StoreRig.copy(settings.root(), cut);
             FaultyDisk disk = new FaultyDisk(cut);
-            StoreOpening.Opened opened = new StoreOpening(StoreRig.settings(disk.root()), true).open();
+            StoreLoader.Opened opened =
+                    new StoreLoader(StoreRig.settings(disk.root()).layout(), true).open();
             Path left = root.resolve("cut-left-" + seed);
             disk.losePower(new SplittableRandom(seed), left);
             opened.queues().close();

@@ -8,6 +8,8 @@ import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.internal.index.RecordKeys;
+import io.pharos.store.internal.log.RecordEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,9 +52,9 @@ class RecordKeysTest {
     private List<Integer> read(String topic, int sysFlag, String properties) {
         Host host = Host.parse("10.0.0.1:1");
         Message message = new Message(topic, 0, 0, sysFlag, 0, host, 0, 0, properties, ByteBuffer.allocate(5));
-        Draft draft = Draft.of(message, host, 1 << 20, DelayLevels.DEFAULT);
-        ByteBuffer bytes = ByteBuffer.allocate(draft.size() + 7);
-        draft.write(bytes, 7, 0, 0, 0);
+        RecordEncoder encoder = RecordEncoder.of(message, host, DelayLevels.DEFAULT);
+        ByteBuffer bytes = ByteBuffer.allocate(encoder.size() + 7);
+        encoder.write(bytes, 7, 0, 0, 0);
         MessageRecord record = MessageRecord.at(bytes, 7, bytes.capacity());
         keys.read(Objects.requireNonNull(record));
         return IntStream.range(0, keys.count()).mapToObj(keys::hash).toList();

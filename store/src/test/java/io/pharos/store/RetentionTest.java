@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.internal.file.FileDeleter;
+import io.pharos.store.internal.log.Segment;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -401,7 +404,7 @@ class RetentionTest {
 
     @Test
     void aSegmentGivesItsSpaceBackInSteps() throws Exception {
-        int bytes = (int) (2 * Remains.STEP_BYTES) + 8;
+        int bytes = (int) (2 * FileDeleter.STEP_BYTES) + 8;
         List<Long> left = new CopyOnWriteArrayList<>();
         StoreSettings settings = on((file, size) -> left.add(size)).withSizes(bytes, StoreRig.ENTRIES);
         long end;
@@ -422,7 +425,7 @@ class RetentionTest {
             jumpTo(4, 4);
             awaitStart(store, bytes);
             await().until(() -> deleted().isEmpty());
-            assertThat(left).containsExactly(Remains.STEP_BYTES + 8, 8L, 0L);
+            assertThat(left).containsExactly(FileDeleter.STEP_BYTES + 8, 8L, 0L);
         }
     }
 

@@ -3,6 +3,10 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +38,7 @@ class SearchByTimeTest {
     private final ManualClock clock = new ManualClock();
     private final AtomicInteger reads = new AtomicInteger();
     private StoreSettings settings;
-    private StoreOpening.Opened opened;
+    private StoreLoader.Opened opened;
     private LogWriter writer;
     private QueueReader reader;
 
@@ -54,7 +58,7 @@ class SearchByTimeTest {
             }
         };
         settings = StoreRig.settings(disk.wrapPath(folder)).withSizes(StoreRig.SEGMENT, 2 * HOLES);
-        opened = new StoreOpening(settings, false).open();
+        opened = new StoreLoader(settings.layout(), false).open();
         writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         reader = new QueueReader(opened.log(), opened.queues(), ReadLimits.DEFAULT, 1L << 30);
     }
@@ -68,9 +72,8 @@ class SearchByTimeTest {
     /** Stores a message a second after the last one. */
     private Appended append() {
         clock.advance(Duration.ofSeconds(1));
-        Draft draft =
-                Draft.of(StoreRig.message("T", 0, "m"), StoreRig.BROKER, settings.longestRecord(), settings.delays());
-        return writer.append(List.of(draft), false).join();
+        RecordEncoder encoder = RecordEncoder.of(StoreRig.message("T", 0, "m"), StoreRig.BROKER, settings.delays());
+        return writer.append(List.of(encoder), false).join();
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -78,7 +80,7 @@ class TopicDeletionTest {
         Manifest manifest = new Manifest(settings.root(), FileOps.system());
         manifest.read(new ArrayList<>());
         // As when the topic was deleted at an offset that the log did not keep.
-        manifest.noteBegun(Map.of("T", 1_000_000L));
+        manifest.persistTopicStarts(Map.of("T", 1_000_000L));
         Path crashed = folder.resolve("crashed");
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "new", 3);

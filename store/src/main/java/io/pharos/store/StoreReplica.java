@@ -1,0 +1,206 @@
+package io.pharos.store;
+
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.LogScanner;
+import io.pharos.store.internal.log.RawBatch;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.internal.replica.AckPolicy;
+import io.pharos.store.internal.replica.LogBase;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link ReplicaLog} of a {@link MessageStore}. */
+final class StoreReplica implements ReplicaLog {
+    private final CommitLog log;
+    private final Queues queues;
+    private final LogWriter writer;
+    private final LogFlusher flusher;
+    private final Retention retention;
+    private final Truncation truncation;
+    private final boolean crashed;
+    private volatile long firstCorrupt;
+
+    StoreReplica(
+            StoreLoader.Opened opened,
+            LogWriter writer,
+            LogFlusher flusher,
+            Retention retention,
+            Truncation truncation,
+            boolean crashed) {
+        log = opened.log();
+        queues = opened.queues();
+        firstCorrupt = opened.firstCorrupt();
+        this.writer = writer;
+        this.flusher = flusher;
+        this.retention = retention;
+        this.truncation = truncation;
+        this.crashed = crashed;
+    }
+
+    @Override
+    public long start() {
+        return log.start();
+    }
+
+    @Override
+    public long end() {
+        return log.end();
+    }
+
+    @Override
+    public long stored() {
+        return writer.tracker().stored();
+    }
+
+    @Override
+    public long confirmed() {
+        return log.confirmed();
+    }
+
+    @Override
+    public long flushed() {
+        return flusher.flushedTo();
+    }
+
+    @Override
+    public long lastRecord() {
+        return writer.mark().lastRecord();
+    }
+
+    @Override
+    public long firstCorrupt() {
+        return firstCorrupt;
+    }
+
+    @Override
+    public boolean crashed() {
+        return crashed;
+    }
+
+    @Override
+    public int segmentBytes() {
+        return log.segmentBytes();
+    }
+
+    @Override
+    public void flush() throws IOException {
+        flusher.flushAll();
+    }
+
+    @Override
+    public long scan(long from, long to, Consumer<MessageRecord> visitor) throws IOException {
+        LogScanner scanner = LogScanner.from(log, from);
+        scanner.walk(Math.min(to, stored()), Integer.MAX_VALUE, visitor::accept);
+        return scanner.at();
+    }
+
+    @Override
+    public void read(long offset, ByteBuffer into) throws IOException {
+        long available = stored() - offset;
+        if (available <= 0) {
+            return;
+        }
+        Segment segment = log.segmentOf(offset);
+        if (segment == null || !segment.retain()) {
+            throw new IOException("retention has deleted offset " + offset + "; the log starts at " + log.start());
+        }
+        int limit = into.limit();
+        try {
+            into.limit(into.position() + (int) Math.min(into.remaining(), available));
+            if (!segment.read(into, segment.index(offset))) {
+                throw new IOException("the disk cannot read offset " + offset + " in " + segment.file());
+            }
+        } finally {
+            into.limit(limit);
+            segment.release();
+        }
+    }
+
+    @Override
+    public long append(long offset, ByteBuffer bytes) throws IOException {
+        RawBatch batch = RawBatch.parse(offset, bytes, log.segmentBytes());
+        if (batch.end() > offset) {
+            writer.append(batch);
+        }
+        return batch.end();
+    }
+
+    @Override
+    public LogBase base() throws IOException {
+        long start = log.start();
+        Map<String, Map<Integer, Long>> empty = new HashMap<>();
+        for (QueueKey name : start == 0 ? Set.<QueueKey>of() : queues.names()) {
+            ConsumeQueue queue = queues.find(name.topic(), name.queueId());
+            long min = queue == null ? 0 : queue.min(start);
+            if (queue != null && min > 0 && min >= queue.readable()) {
+                empty.computeIfAbsent(name.topic(), topic -> new HashMap<>()).put(name.queueId(), min);
+            }
+        }
+        return new LogBase(start, empty);
+    }
+
+    @Override
+    public void startAt(LogBase base) throws IOException {
+        truncation.startAt(base);
+    }
+
+    @Override
+    public Map<String, Long> deletedTopics() {
+        return queues.begun();
+    }
+
+    @Override
+    public void skipDeleted(Map<String, Long> topics) {
+        topics.forEach((topic, offset) -> {
+            if (offset > log.end() && RawBatch.isDirectoryName(topic)) {
+                queues.beginAt(topic, offset);
+            }
+        });
+    }
+
+    @Override
+    public void truncate(long offset) throws IOException {
+        truncation.truncate(offset);
+        if (offset <= firstCorrupt) {
+            firstCorrupt = -1;
+        }
+    }
+
+    @Override
+    public void fence(@Nullable String reason) {
+        writer.fence(reason == null ? null : new StoreRefused(StoreRefused.Reason.UNAVAILABLE, reason));
+    }
+
+    @Override
+    public void policy(AckPolicy policy, Duration timeout) {
+        writer.tracker().policy(policy, timeout);
+    }
+
+    @Override
+    public void replicatedTo(long offset) {
+        writer.tracker().replicatedTo(offset);
+    }
+
+    @Override
+    public void onAdvance(Runnable listener) {
+        writer.tracker().onAdvance(listener);
+    }
+
+    @Override
+    public void pin(LongSupplier offset) {
+        retention.pin(offset);
+    }
+}

@@ -1,0 +1,165 @@
+package io.pharos.store;
+
+import io.pharos.base.EventLoop;
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.LogScanner;
+import io.pharos.store.internal.log.RawBatch;
+import io.pharos.store.internal.log.Records;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.internal.replica.LogBase;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Moves the end of a fenced log, with everything derived from it. Runs on the thread of checkpoints and retention. */
+final class Truncation {
+    private final StoreLoader.Opened opened;
+    private final CommitLog log;
+    private final Queues queues;
+    private final LogWriter writer;
+    private final LogFlusher flusher;
+    private final Checkpoints checkpoints;
+    private final EventLoop indexing;
+
+    Truncation(
+            StoreLoader.Opened opened,
+            LogWriter writer,
+            LogFlusher flusher,
+            Checkpoints checkpoints,
+            EventLoop indexing) {
+        this.opened = opened;
+        log = opened.log();
+        queues = opened.queues();
+        this.writer = writer;
+        this.flusher = flusher;
+        this.checkpoints = checkpoints;
+        this.indexing = indexing;
+    }
+
+    void truncate(long offset) throws IOException {
+        if (offset == log.end()) {
+            return;
+        }
+        flusher.flushAll();
+        exclusively(() -> {
+            Segment segment = log.segmentOf(offset);
+            if (segment == null
+                    || offset > log.end()
+                    || (CommitLog.recordAt(segment, offset) == null && !Records.isEndOfSegment(segment, offset))) {
+                throw new IOException("cannot truncate at offset " + offset + ": no record starts there. The log spans "
+                        + log.start() + " to " + log.end());
+            }
+            Set<ConsumeQueue> affected = queuesFrom(offset);
+            hide(offset, affected);
+            try {
+                erase(offset, affected);
+            } catch (IOException failure) {
+                writer.failed(failure);
+                throw failure;
+            }
+        });
+    }
+
+    private Set<ConsumeQueue> queuesFrom(long offset) throws IOException {
+        Set<ConsumeQueue> affected = new HashSet<>();
+        LogScanner.from(log, offset).walk(log.end(), Integer.MAX_VALUE, record -> {
+            ConsumeQueue queue = queues.find(record.topic(), record.queueId());
+            if (queue != null) {
+                affected.add(queue);
+            }
+        });
+        return affected;
+    }
+
+    /** Pull responses are slices of the mapping, so bytes that were readable stay until no reader holds them. */
+    private void hide(long offset, Set<ConsumeQueue> affected) throws IOException {
+        long confirmed = log.confirmed();
+        writer.tracker().unconfirm(offset, affected);
+        if (offset < confirmed
+                && Stream.of(log.segments()).anyMatch(segment -> segment.end() > offset && segment.isRetained())) {
+            writer.tracker().replicatedTo(confirmed);
+            throw new IOException("cannot truncate at offset " + offset + " while consumers read the segment; retry");
+        }
+    }
+
+    /** The log goes last: after a crash, recovery rebuilds from it whatever was removed before. */
+    private void erase(long offset, Set<ConsumeQueue> affected) throws IOException {
+        writer.tracker()
+                .failAfter(
+                        offset,
+                        new StoreRefused(
+                                StoreRefused.Reason.UNAVAILABLE,
+                                "the master changed before the message was confirmed; send it again"));
+        writer.tracker().reset(offset);
+        checkpoints.rewind(offset);
+        opened.keys().truncate(offset);
+        synchronized (queues) {
+            for (ConsumeQueue queue : affected) {
+                queue.truncate(queue.endBefore(offset));
+                queues.trim();
+            }
+        }
+        queues.endAt(offset);
+        checkpoints.writeManifest();
+        log.truncate(offset, null, List.of());
+        reset(offset);
+    }
+
+    void startAt(LogBase base) throws IOException {
+        exclusively(() -> {
+            if (log.end() != log.start()) {
+                throw new IOException("cannot move the start of a log that has records");
+            }
+            if (base.start() < 0 || base.start() % log.segmentBytes() != 0) {
+                throw new IOException("the master's log starts at " + base.start() + ", inside a segment of "
+                        + log.segmentBytes() + " bytes; give master and slave the same mappedFileSizeCommitLog");
+            }
+            checkpoints.rewind(base.start());
+            log.startAt(base.start());
+            opened.keys().truncate(base.start());
+            reset(base.start());
+            for (var topic : base.emptyQueues().entrySet()) {
+                if (RawBatch.isDirectoryName(topic.getKey())) {
+                    for (var queue : topic.getValue().entrySet()) {
+                        queues.resumeAt(new QueueKey(topic.getKey(), queue.getKey()), queue.getValue());
+                    }
+                }
+            }
+            if (!checkpoints.tryToMake(() -> true, () -> true)) {
+                throw new IOException("the checkpoint could not be written; check the disk");
+            }
+        });
+    }
+
+    private void reset(long end) {
+        writer.reset(end);
+        flusher.reset(end);
+    }
+
+    private void exclusively(RepeatedWork.Work work) throws IOException {
+        if (!writer.isFenced()) {
+            throw new IllegalStateException("the log must be fenced");
+        }
+        Optional<IOException> failed = indexing.submit(() -> {
+                    synchronized (checkpoints) {
+                        try {
+                            work.run();
+                            return Optional.<IOException>empty();
+                        } catch (IOException failure) {
+                            return Optional.of(failure);
+                        }
+                    }
+                })
+                .join();
+        if (failed.isPresent()) {
+            throw failed.get();
+        }
+    }
+}

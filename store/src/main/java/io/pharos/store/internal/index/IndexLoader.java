@@ -1,0 +1,112 @@
+package io.pharos.store.internal.index;
+
+import io.pharos.store.internal.file.Checkpoint;
+import io.pharos.store.internal.file.StoreDirectory;
+import io.pharos.store.internal.log.CommitLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The files of a key index as a start finds them. What cannot be used is deleted: the log has it all.
+ */
+public final class IndexLoader {
+    private final Path folder;
+    private final IndexLayout settings;
+    private final CommitLog log;
+    private final List<String> report;
+
+    public IndexLoader(Path folder, IndexLayout settings, CommitLog log, List<String> report) {
+        this.folder = folder;
+        this.settings = settings;
+        this.log = log;
+        this.report = report;
+    }
+
+    /**
+     * Opens what can be used, by the offset of the first message.
+     *
+     * @param checkpoint says which files were on the disk as a whole; after a crash the first that was not is the last one
+     *     opened, and not to be trusted
+     */
+    public List<IndexFile> open(Checkpoint checkpoint, boolean crashed) throws IOException {
+        Files.createDirectories(folder);
+        List<IndexFile> found = new ArrayList<>();
+        for (Path path : paths()) {
+            long bytes = Files.size(path);
+            if (bytes == settings.fileBytes()) {
+                openOrDelete(path, found);
+                continue;
+            }
+            Files.delete(path);
+            boolean wasJustCreated = crashed && bytes == 0;
+            if (!wasJustCreated) {
+                report.add("the key index file " + path + " had " + bytes
+                        + " bytes; maxHashSlotNum and maxIndexNum make " + settings.fileBytes()
+                        + ". It is built again from the log");
+            }
+        }
+        found.sort(Comparator.comparingLong(file -> file.header().begin()));
+        reportLoss(found, checkpoint);
+        List<IndexFile> kept = new ArrayList<>();
+        boolean trusted = true;
+        for (IndexFile file : found) {
+            boolean last = file == found.get(found.size() - 1);
+            boolean torn = crashed && (last || file.header().endMillis() > checkpoint.indexMillis());
+            if (trusted && isUsable(file, kept, torn)) {
+                kept.add(file);
+                trusted = !torn;
+            } else {
+                file.delete();
+            }
+        }
+        return kept;
+    }
+
+    private void openOrDelete(Path path, List<IndexFile> found) throws IOException {
+        try {
+            found.add(IndexFile.open(path, settings));
+        } catch (IOException unreadable) {
+            Files.delete(path);
+            report.add("the key index file " + path + " cannot be read (" + StoreDirectory.reason(unreadable)
+                    + ") and is built again from the log");
+        }
+    }
+
+    private List<Path> paths() throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> String.valueOf(file.getFileName()).matches("[0-9]{17}"))
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private void reportLoss(List<IndexFile> found, Checkpoint checkpoint) {
+        long last = found.stream().mapToLong(file -> file.header().end()).max().orElse(-1);
+        long first = Math.max(last + 1, log.start());
+        if (first <= checkpoint.indexed()) {
+            report.add("the key index in " + folder + " lacks messages from offset " + first + " to "
+                    + checkpoint.indexed() + "; they are indexed again");
+        }
+    }
+
+    private boolean isUsable(IndexFile file, List<IndexFile> before, boolean torn) {
+        IndexHeader header = file.header();
+        if (header.isEmpty()) {
+            return false;
+        }
+        boolean follows = before.isEmpty()
+                || header.begin() >= before.get(before.size() - 1).header().end();
+        boolean whole = torn || (file.isPlausible() && header.end() < log.end());
+        if (follows && whole && header.begin() < log.end()) {
+            return true;
+        }
+        report.add("the key index file " + file.path() + " was damaged and is built again from the log");
+        return false;
+    }
+}

@@ -1,0 +1,141 @@
+package io.pharos.store.internal.index;
+
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Under which hashes a message is found: of its unique key, of each of its keys, of its tag. Read from the record's bytes,
+ * because every message goes through here. Not thread-safe; filled again for each record.
+ *
+ * <p>A hash is that of the text {@code topic#key} or {@code topic#T#tag}, without its sign. Source: the original's {@code
+ * IndexService} and {@code IndexFile} of 5.5.0; 4.x indexes no tags.
+ */
+public final class RecordKeys {
+    private static final byte[] UNIQUE = name(MessageProperties.UNIQUE_KEY);
+    private static final byte[] KEYS = name(MessageProperties.KEYS);
+    private static final byte[] TAGS = name(MessageProperties.TAGS);
+    private static final String TAG_MARK = "T#";
+    private static final int FACTOR = 31;
+
+    private final byte[] topic = new byte[Short.MAX_VALUE];
+    private final byte[] properties = new byte[MessageProperties.MAX_BYTES];
+    private int[] hashes = new int[8];
+    private int count;
+
+    private static byte[] name(String property) {
+        return (property + MessageProperties.BETWEEN).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The hash of a key. */
+    public static int ofKey(String topic, String key) {
+        return unsigned((topic + '#' + key).hashCode());
+    }
+
+    /** The hash of a tag. */
+    public static int ofTag(String topic, String tag) {
+        return ofKey(topic, TAG_MARK + tag);
+    }
+
+    /** Takes the place of what was read before. */
+    public void read(MessageRecord record) {
+        count = 0;
+        if ((record.sysFlag() & SysFlag.TRANSACTION) == SysFlag.ROLLBACK) {
+            return;
+        }
+        int length = record.copyProperties(properties);
+        long unique = 0;
+        long keys = 0;
+        long tags = 0;
+        int at = 0;
+        while (at < length) {
+            int end = indexOf(MessageProperties.END, at, length);
+            // As in a map, the last of equal names counts.
+            unique = valueOr(unique, UNIQUE, at, end);
+            keys = valueOr(keys, KEYS, at, end);
+            tags = valueOr(tags, TAGS, at, end);
+            at = end + 1;
+        }
+        if ((unique | keys | tags) != 0) {
+            int prefix = hash(0, topic, 0, record.copyTopic(topic)) * FACTOR + '#';
+            addWhole(prefix, unique);
+            addEach(prefix, keys);
+            addWhole(hash(prefix, TAG_MARK), tags);
+        }
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public int hash(int i) {
+        return hashes[i];
+    }
+
+    private int indexOf(char sought, int from, int length) {
+        int at = from;
+        while (at < length && properties[at] != sought) {
+            at++;
+        }
+        return at;
+    }
+
+    /** Where a property's value is, begin and end in one number; {@code otherwise} when this pair is another or empty. */
+    private long valueOr(long otherwise, byte[] name, int at, int end) {
+        int value = at + name.length;
+        boolean found =
+                value < end && properties[at] == name[0] && Arrays.equals(properties, at, value, name, 0, name.length);
+        return found ? (long) value << Integer.SIZE | end : otherwise;
+    }
+
+    private void addWhole(int prefix, long value) {
+        if (value != 0) {
+            add(hash(prefix, properties, (int) (value >>> Integer.SIZE), (int) value));
+        }
+    }
+
+    private void addEach(int prefix, long value) {
+        int at = (int) (value >>> Integer.SIZE);
+        int end = (int) value;
+        while (at < end) {
+            int blank = indexOf(' ', at, end);
+            if (blank > at) {
+                add(hash(prefix, properties, at, blank));
+            }
+            at = blank + 1;
+        }
+    }
+
+    private void add(int hash) {
+        if (count == hashes.length) {
+            hashes = Arrays.copyOf(hashes, count * 2);
+        }
+        hashes[count++] = unsigned(hash);
+    }
+
+    private static int unsigned(int hash) {
+        return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash);
+    }
+
+    /** Goes on with the hash of a text by the text that some bytes are. */
+    private static int hash(int before, byte[] bytes, int from, int to) {
+        int hash = before;
+        for (int i = from; i < to; i++) {
+            if (bytes[i] < 0) {
+                return hash(hash, new String(bytes, i, to - i, StandardCharsets.UTF_8));
+            }
+            hash = hash * FACTOR + bytes[i];
+        }
+        return hash;
+    }
+
+    private static int hash(int before, String text) {
+        int hash = before;
+        for (int i = 0; i < text.length(); i++) {
+            hash = hash * FACTOR + text.charAt(i);
+        }
+        return hash;
+    }
+}

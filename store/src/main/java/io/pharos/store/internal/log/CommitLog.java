@@ -1,0 +1,274 @@
+package io.pharos.store.internal.log;
+
+import io.pharos.base.FileOps;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.file.StoreDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments of the log, one behind the other. Changing them is the writer's and the housekeeper's; finding and reading
+ * is anybody's.
+ */
+public final class CommitLog implements AutoCloseable {
+    private final Path folder;
+    private final int segmentBytes;
+
+    /** Rising, without a gap; replaced as a whole. */
+    private volatile Segment[] segments;
+
+    private volatile long end;
+    private volatile long confirmed;
+
+    private CommitLog(Path folder, int segmentBytes, Segment[] segments) {
+        this.folder = folder;
+        this.segmentBytes = segmentBytes;
+        this.segments = segments;
+    }
+
+    /**
+     * Opens what there is.
+     *
+     * @param report is told what was not as it should be and was put right
+     * @throws IOException naming the file and the remedy, when the log cannot be used as it is
+     */
+    public static CommitLog open(Path folder, int segmentBytes, List<String> report) throws IOException {
+        Files.createDirectories(folder);
+        List<Path> files;
+        try (Stream<Path> all = Files.list(folder)) {
+            files = all.filter(file -> String.valueOf(file.getFileName()).matches("[0-9]{20}"))
+                    .sorted()
+                    .toList();
+        }
+        List<Segment> segments = new ArrayList<>();
+        try {
+            openAll(folder, files, segmentBytes, segments, report);
+        } catch (IOException | RuntimeException failure) {
+            for (Segment segment : segments) {
+                segment.close();
+            }
+            throw failure;
+        }
+        return new CommitLog(folder, segmentBytes, segments.toArray(new Segment[0]));
+    }
+
+    private static void openAll(
+            Path folder, List<Path> files, int segmentBytes, List<Segment> segments, List<String> report)
+            throws IOException {
+        for (int i = 0; i < files.size(); i++) {
+            Path file = files.get(i);
+            long length = Files.size(file);
+            long start = Long.parseLong(String.valueOf(file.getFileName()));
+            boolean last = i == files.size() - 1;
+            if (last && length == 0) {
+                report.add("the last segment " + file + " was empty and is deleted");
+                Files.delete(file);
+                continue;
+            }
+            check(file, start, length, segmentBytes, last);
+            if (!segments.isEmpty() && segments.get(segments.size() - 1).end() != start) {
+                throw new IOException(
+                        "between " + segments.get(segments.size() - 1).file() + " and " + file
+                                + " a segment is missing; put it back, or move what is before the gap away");
+            }
+            if (length < segmentBytes) {
+                report.add("the last segment " + file + " had " + length + " of " + segmentBytes
+                        + " bytes and is filled up with zeros");
+            }
+            segments.add(open(folder, start, segmentBytes));
+        }
+    }
+
+    private static Segment open(Path folder, long start, int segmentBytes) throws IOException {
+        try {
+            return Segment.open(folder, start, segmentBytes);
+        } catch (IOException failure) {
+            throw new IOException(
+                    "segment " + folder.resolve(Segment.name(start)) + " cannot be opened ("
+                            + StoreDirectory.reason(failure)
+                            + "); the broker must be able to write to it, see to the disk and the file's owner",
+                    failure);
+        }
+    }
+
+    private static void check(Path file, long start, long length, int segmentBytes, boolean last) throws IOException {
+        if (length > segmentBytes || (!last && length != segmentBytes) || start % segmentBytes != 0) {
+            throw new IOException("segment " + file + " has " + length + " bytes and starts at " + start
+                    + ", but mappedFileSizeCommitLog is " + segmentBytes + "; set it to the size that the files have");
+        }
+    }
+
+    /** Offset of the first byte that is there. */
+    public long start() {
+        Segment[] now = segments;
+        return now.length == 0 ? end : now[0].start();
+    }
+
+    /** Offset behind the last record. */
+    public long end() {
+        return end;
+    }
+
+    /** Offset up to which consumers may read: the end, or what is on the disk where that is what counts. */
+    public long confirmed() {
+        return confirmed;
+    }
+
+    public void endsAt(long offset) {
+        end = offset;
+    }
+
+    public void confirmedTo(long offset) {
+        confirmed = offset;
+    }
+
+    public int segmentBytes() {
+        return segmentBytes;
+    }
+
+    /** Rising; the caller must not change it. */
+    public Segment[] segments() {
+        return segments;
+    }
+
+    /** The segment that holds an offset; null when it is gone or not there yet. */
+    public @Nullable Segment segmentOf(long offset) {
+        Segment[] now = segments;
+        if (now.length == 0 || offset < now[0].start()) {
+            return null;
+        }
+        long index = (offset - now[0].start()) / segmentBytes;
+        return index < now.length ? now[(int) index] : null;
+    }
+
+    /** The segment for an offset at the end, created when it is not there. */
+    public Segment segmentFor(long offset) throws IOException {
+        Segment there = segmentOf(offset);
+        return there != null ? there : addSegment(offset - offset % segmentBytes);
+    }
+
+    /** Creates the segment behind the last one, so that the writer does not have to. */
+    public synchronized Segment addSegment(long start) throws IOException {
+        Segment there = segmentOf(start);
+        if (there != null) {
+            return there;
+        }
+        Segment added = Segment.open(folder, start, segmentBytes);
+        try {
+            // Its length first: a later segment may get to the disk before anything that is written in this one.
+            added.sync();
+            // What is acknowledged in it must not vanish with its name.
+            FileOps.system().syncFolder(folder);
+        } catch (IOException failure) {
+            added.delete();
+            throw failure;
+        }
+        Segment[] now = Arrays.copyOf(segments, segments.length + 1);
+        now[now.length - 1] = added;
+        segments = now;
+        return added;
+    }
+
+    /**
+     * Takes the first segment away, which nobody finds any more.
+     *
+     * @param before only when all of it is before this offset
+     * @return null when it stays
+     */
+    public synchronized @Nullable Segment removeFirst(long before) {
+        Segment[] now = segments;
+        if (now.length < 2 || now[0].end() > before) {
+            return null;
+        }
+        segments = Arrays.copyOfRange(now, 1, now.length);
+        now[0].retire();
+        return now[0];
+    }
+
+    /**
+     * Makes an offset the end: what is behind it is zeros, and later segments are gone. Nobody may be reading.
+     *
+     * @param aside takes those of the later segments that hold messages; null deletes them
+     * @param report is told of them
+     */
+    public synchronized void truncate(long offset, @Nullable Path aside, List<String> report) throws IOException {
+        // The last one first, and each for good: a crash meanwhile leaves no gap, and no short segment in the middle.
+        while (segments.length > 1 && segments[segments.length - 1].start() >= offset) {
+            Segment last = segments[segments.length - 1];
+            last.retire();
+            if (aside == null || Records.intact(last, last.start()) == null) {
+                last.delete();
+            } else {
+                Files.createDirectories(aside);
+                Path place = aside.resolve("segment-" + last.file().getFileName());
+                last.moveTo(place);
+                report.add("a segment behind the end of the log holds messages and was moved to " + place);
+            }
+            FileOps.system().syncFolder(folder);
+            segments = Arrays.copyOf(segments, segments.length - 1);
+        }
+        if (segments.length > 0 && segments[segments.length - 1].end() > offset) {
+            Segment last = segments[segments.length - 1];
+            last.clearFrom(last.index(Math.max(offset, last.start())));
+        }
+        end = offset;
+    }
+
+    /** Moves the start of an empty log to a segment boundary. */
+    public synchronized void startAt(long offset) throws IOException {
+        for (Segment empty : segments) {
+            empty.retire();
+            empty.delete();
+        }
+        segments = new Segment[0];
+        end = offset;
+        confirmed = offset;
+        addSegment(offset);
+    }
+
+    /**
+     * Has the system read the record at an offset into memory, if there is one, so that {@link #recordAt} does not meet in the
+     * mapping what the disk cannot read: there it is an internal error of the JVM.
+     *
+     * @param segment that holds it, retained by the caller
+     * @return false when the disk cannot read it
+     * @throws IOException as {@link Segment#read}
+     */
+    public static boolean load(Segment segment, long offset) throws IOException {
+        int at = segment.index(offset);
+        if (segment.size() - at < RecordFormat.SMALLEST) {
+            return true;
+        }
+        if (!segment.load(at, RecordFormat.SMALLEST)) {
+            return false;
+        }
+        int magic = segment.map().getInt(at + RecordFormat.MAGIC_AT);
+        boolean isRecord = magic == RecordFormat.V1 || magic == RecordFormat.V2;
+        return !isRecord || segment.load(at, Math.max(0, segment.map().getInt(at)));
+    }
+
+    /**
+     * The record at an offset.
+     *
+     * @param segment that holds it, retained by the caller
+     * @return null when there is none
+     */
+    public static @Nullable MessageRecord recordAt(Segment segment, long offset) {
+        MessageRecord record = MessageRecord.at(segment.map(), segment.index(offset), segment.size());
+        return record != null && record.physicalOffset() == offset ? record : null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Segment segment : segments) {
+            segment.close();
+        }
+    }
+}

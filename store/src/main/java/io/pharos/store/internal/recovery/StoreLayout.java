@@ -1,0 +1,17 @@
+package io.pharos.store.internal.recovery;
+
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.store.internal.index.IndexLayout;
+import java.nio.file.Path;
+
+/** The settings that decide where a store's files are and what they contain. */
+public record StoreLayout(
+        Path root, Path commitLog, int segmentBytes, int queueFileEntries, DelayLevels delays, IndexLayout keyIndex) {
+    public Path queueDirectory() {
+        return root.resolve("consumequeue");
+    }
+
+    public Path indexDirectory() {
+        return root.resolve("index");
+    }
+}

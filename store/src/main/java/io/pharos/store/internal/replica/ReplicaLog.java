@@ -1,0 +1,98 @@
+package io.pharos.store.internal.replica;
+
+import io.pharos.protocol.message.MessageRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit log as bytes. Thread-safe, but one thread at a time appends or truncates, and only while the log is fenced.
+ * Always {@code start <= confirmed <= stored <= end}.
+ */
+public interface ReplicaLog {
+    /** Offset of the first retained byte. */
+    long start();
+
+    /** Offset after the last record. */
+    long end();
+
+    /** Offset up to which this replica has the log: written, and under synchronous flush also flushed. */
+    long stored();
+
+    /** Offset up to which consumers may read. */
+    long confirmed();
+
+    /** Offset up to which the log is flushed. */
+    long flushed();
+
+    /** Offset of the last record, or of one shortly before it; negative if unknown. */
+    long lastRecord();
+
+    /** Offset of the first corrupt range that this run's recovery replaced; negative for none, or once truncated. */
+    long firstCorrupt();
+
+    /** Whether the previous run did not close the store. */
+    boolean crashed();
+
+    int segmentBytes();
+
+    /** Blocks until everything appended so far is flushed. */
+    void flush() throws IOException;
+
+    /**
+     * Visits the records between two record boundaries, up to {@link #stored}. A record is valid only during its visit.
+     *
+     * @return the offset to resume at
+     */
+    long scan(long from, long to, Consumer<MessageRecord> visitor) throws IOException;
+
+    /**
+     * Reads bytes, at most up to {@link #stored} and to the end of one segment.
+     *
+     * @throws IOException if they were deleted or cannot be read
+     */
+    void read(long offset, ByteBuffer into) throws IOException;
+
+    /**
+     * Appends the whole records at the start of {@code bytes}, up to the end of a segment. Leaves the buffer unchanged.
+     *
+     * @param offset must be {@link #end}
+     * @return the new end. It is beyond the bytes if they stop inside the padding of a segment
+     * @throws IOException if a record is corrupt or the disk fails; nothing was appended
+     */
+    long append(long offset, ByteBuffer bytes) throws IOException;
+
+    /** The base for an empty replica. Reads every queue. */
+    LogBase base() throws IOException;
+
+    /** Gives an empty log its base. */
+    void startAt(LogBase base) throws IOException;
+
+    /** For each deleted topic, the offset before which its records are obsolete. */
+    Map<String, Long> deletedTopics();
+
+    /** Adopts another replica's {@link #deletedTopics} for the records that are yet to come. */
+    void skipDeleted(Map<String, Long> topics);
+
+    /** Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. */
+    void truncate(long offset) throws IOException;
+
+    /** Refuses new messages for a reason, or accepts them again if it is null. Earlier appends still complete. */
+    void fence(@Nullable String reason);
+
+    /** Sets what appends wait for, and for how long. */
+    void policy(AckPolicy policy, Duration timeout);
+
+    /** The required replicas have the log up to an offset. Offsets beyond the end count as the end. */
+    void replicatedTo(long offset);
+
+    /** Adds a listener for advances of {@link #stored} or {@link #confirmed}. It must not block or throw. */
+    void onAdvance(Runnable listener);
+
+    /** Retention keeps everything from the supplied offset on. */
+    void pin(LongSupplier offset);
+}

@@ -1,0 +1,115 @@
+package io.pharos.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.LogScanner;
+import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.recovery.StoreLoader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogScannerTest {
+    private static final int LONGEST = 600_000;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void everyRecordIsSeenOnceHoweverLongItIsAndHoweverFarTheLogIs() throws Exception {
+        StoreSettings settings = StoreRig.settings(folder).withSizes(1 << 21, StoreRig.ENTRIES);
+        Random random = new Random(7);
+        List<Long> stored = new ArrayList<>();
+        try (MessageStore store = StoreRig.open(settings)) {
+            for (int i = 0; i < 400; i++) {
+                String body = "x".repeat(random.nextInt(random.nextInt(10) == 0 ? LONGEST : 2_000));
+                stored.add(store.append(StoreRig.message("T", 0, body), true)
+                        .join()
+                        .physicalOffset(0));
+            }
+        }
+        StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
+        try {
+            assertThat(walked(opened.log(), stored, random)).isEqualTo(stored);
+        } finally {
+            close(opened);
+        }
+    }
+
+    @Test
+    void aPlaceThatTheDiskCannotReadHidesNothingThatCameLater() throws Exception {
+        WornDisk disk = new WornDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+        List<Long> stored = new ArrayList<>();
+        try (MessageStore store = StoreRig.open(settings)) {
+            for (int i = 0; i < 4; i++) {
+                stored.add(store.append(StoreRig.message("T", 0, "x".repeat(5_000)), true)
+                        .join()
+                        .physicalOffset(0));
+            }
+        }
+        StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
+        try {
+            LogScanner walk = LogScanner.from(opened.log(), 0);
+            List<Long> seen = new ArrayList<>();
+            disk.setGone(0);
+            assertThatThrownBy(() -> walk.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset())))
+                    .as("a disk that is gone for a while hides nothing at all")
+                    .hasMessageContaining("Input/output error");
+            disk.setBad(0);
+            walk.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset()));
+            walk.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
+            assertThat(seen).isEqualTo(stored.subList(2, 4));
+        } finally {
+            close(opened);
+        }
+    }
+
+    @Test
+    void aLongRecordThatTheDiskCannotReadToItsEndIsPassedOver() throws Exception {
+        WornDisk disk = new WornDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder)).withSizes(1 << 21, StoreRig.ENTRIES);
+        try (MessageStore store = StoreRig.open(settings)) {
+            store.append(StoreRig.message("T", 0, "x".repeat(LONGEST)), true).get();
+        }
+        StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
+        try {
+            long within = LONGEST / 4096 * 4096;
+            disk.setBad(within);
+            disk.cut(settings.commitLog().resolve(Segment.name(0)), within);
+            LogScanner walk = LogScanner.from(opened.log(), 0);
+            List<Long> seen = new ArrayList<>();
+            walk.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
+            assertThat(seen).isEmpty();
+            assertThat(walk.at()).isEqualTo(opened.log().end());
+        } finally {
+            close(opened);
+        }
+    }
+
+    private static void close(StoreLoader.Opened opened) throws IOException {
+        opened.keys().close();
+        opened.queues().close();
+        opened.log().close();
+    }
+
+    /** The log ends behind one record after the other, as it does for those who follow it. */
+    private static List<Long> walked(CommitLog log, List<Long> stored, Random random) throws IOException {
+        LogScanner walk = LogScanner.from(log, 0);
+        List<Long> seen = new ArrayList<>();
+        for (int next = 1; walk.at() < log.end(); next += random.nextInt(20)) {
+            long to = next < stored.size() ? stored.get(next) : log.end();
+            walk.walk(to, 1 + random.nextInt(30), record -> {
+                assertThat(record.bodyIsIntact()).isTrue();
+                seen.add(record.physicalOffset());
+            });
+        }
+        return seen;
+    }
+}
