@@ -101,7 +101,7 @@ public final class Broker implements AutoCloseable {
                 config,
                 files,
                 new GroupRules(files.groups(), clients.clients(), clients.locks(), threads.creating(), noise),
-                new Messaging.Service(permission, statistics, clients, clock, threads.reading()),
+                new Messaging.Service(permission, statistics, clients, clock, threads.reading(), threads.filtering()),
                 () -> settings.live().maxMessageSize(),
                 noise);
         AccessSetup access = AccessSetup.of(config, BrokerPlanes.ALL, clock, threads.keeping());

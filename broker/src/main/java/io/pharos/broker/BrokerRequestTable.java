@@ -89,7 +89,7 @@ final class BrokerRequestTable {
                         new GroupAdmission(files.groups(), files.topics(), threads.creating(), subjects.announced()),
                         clients.stuck(),
                         subjects.messaging().pulling()::subscribed)
-                .enter(table, threads.admin());
+                .enter(table, threads.admin(), subjects.messaging().filters(), threads.clock());
         new OffsetHandlers(files.offsets(), files.queues(), names, noise, threads.timer(), clients.clients())
                 .enter(table, threads.lookups(), threads.admin());
         new QueueHandlers(files.queues(), names, reports).enter(table, threads.lookups(), threads.admin());

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * @param creating makes the topics and groups that a first message or heartbeat waits for
  * @param lookups waits for the disk when clients ask for something single: offsets by time, messages that come back
  * @param reading waits for the disk when consumers ask for old messages
+ * @param filtering compiles and evaluates SQL92 filters
  * @param http null when it is switched off
  */
 record BrokerThreads(
@@ -39,6 +40,7 @@ record BrokerThreads(
         WorkerPool creating,
         WorkerPool lookups,
         WorkerPool reading,
+        WorkerPool filtering,
         ServerMetrics metrics,
         Vitals vitals,
         @Nullable HttpEndpoint http) {
@@ -71,6 +73,10 @@ record BrokerThreads(
                     pool("creating"),
                     pool("lookups"),
                     new WorkerPool("reads", READING_THREADS, POOL_QUEUE),
+                    new WorkerPool(
+                            "filters",
+                            Math.max(POOL_THREADS, Runtime.getRuntime().availableProcessors() / 2),
+                            POOL_QUEUE),
                     metrics,
                     vitals,
                     http);
@@ -111,6 +117,7 @@ record BrokerThreads(
         lookups.close();
         admin.close();
         reading.close();
+        filtering.close();
         creating.close();
         delaying.close();
         keeping.close();

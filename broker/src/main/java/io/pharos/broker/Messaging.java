@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.delay.WaitingRoom;
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.pull.PullSettings;
 import io.pharos.broker.pull.Pulling;
@@ -19,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** The messages' way through the broker: in, out, and back again. */
-record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules groups) {
+record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules groups, SqlFilters filters) {
     /** Topics that messages from one host may create: a tenth of what there may be. */
     private static final int MOST_TOPICS_OF_A_HOST = 25_000;
 
@@ -53,6 +54,7 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 retrying,
                 settings,
                 new Sending.Surroundings(service.clock(), maxMessageBytes, service.statistics(), newTopics));
+        SqlFilters filters = new SqlFilters(service.filtering(), service.clock());
         PullSettings pulls = pullSettings(config);
         Pulling pulling = new Pulling(
                 files.store(),
@@ -66,14 +68,18 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 pulls,
                 service.clock(),
                 service.statistics(),
-                service.reading());
-        return new Messaging(sending, retrying, pulling, groups);
+                service.reading(),
+                filters);
+        Messaging messaging = new Messaging(sending, retrying, pulling, groups, filters);
+        messaging.configure(config);
+        return messaging;
     }
 
     /** Applies the keys that can change at run time. */
     void configure(BrokerConfig config) {
         sending.configure(sendSettings(config));
         pulling.configure(pullSettings(config));
+        filters.configure(config.get(BrokerKeys.ENABLE_PROPERTY_FILTER), config.get(BrokerKeys.FILTER_SUPPORT_RETRY));
     }
 
     private static SendSettings sendSettings(BrokerConfig config) {
@@ -99,5 +105,10 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
      * @param reading waits for the disk when old messages are asked for
      */
     record Service(
-            ServicePermission permission, Statistics statistics, ClientSetup clients, Clock clock, Executor reading) {}
+            ServicePermission permission,
+            Statistics statistics,
+            ClientSetup clients,
+            Clock clock,
+            Executor reading,
+            Executor filtering) {}
 }

@@ -8,6 +8,7 @@ import io.pharos.store.internal.queue.Entries;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.QueueSearch;
 import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.queue.RecordFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -127,6 +128,7 @@ final class QueueReader {
         queue.read(from, to, entries);
         int allowed = Math.min(most, limits.memoryMessages());
         int bytes = Math.min(mostBytes, limits.memoryBytes());
+        RecordFilter byRecord = filter instanceof RecordFilter records ? records : null;
         boolean first = true;
         int i = 0;
         for (; i < entries.count() && !entries.isLost(i, log.end()); i++) {
@@ -141,10 +143,10 @@ final class QueueReader {
                 bytes = Math.min(bytes, limits.diskBytes());
             }
             boolean full = (counted && found.messages() >= allowed) || found.bytes() + entries.size(i) > bytes;
-            if (!first && full) {
+            if ((!first && full) || (i > 0 && byRecord != null && byRecord.isOutOfTime())) {
                 break;
             }
-            if (add(found, queue.name(), entries, i)) {
+            if (add(found, queue.name(), entries, i, byRecord)) {
                 first = false;
             }
         }
@@ -174,7 +176,8 @@ final class QueueReader {
     }
 
     /** Adds the record of an entry when it is the one that the entry means, and whole as far as the disk was asked for it. */
-    private boolean add(Found found, QueueKey queue, Entries entries, int i) throws IOException {
+    private boolean add(Found found, QueueKey queue, Entries entries, int i, @Nullable RecordFilter filter)
+            throws IOException {
         long physical = entries.physical(i);
         Segment segment = log.segmentOf(physical);
         boolean held = segment != null && found.holds(segment);
@@ -190,8 +193,10 @@ final class QueueReader {
                     && record.size() == entries.size(i)
                     && record.queueOffset() == entries.offset(i)
                     && (!fromDisk || record.bodyIsIntact())) {
-                found.add(segment, physical, record.size());
-                added = true;
+                if (filter == null || filter.accepts(record)) {
+                    found.add(segment, physical, record.size());
+                    added = true;
+                }
             } else {
                 damaged.met(queue, entries.offset(i), physical);
             }

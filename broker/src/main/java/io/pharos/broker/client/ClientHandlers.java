@@ -2,6 +2,8 @@ package io.pharos.broker.client;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.base.Clock;
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.protocol.broker.CheckClientConfig;
 import io.pharos.protocol.broker.ClientConnection;
 import io.pharos.protocol.broker.ConsumerConnections;
@@ -62,8 +64,13 @@ public final class ClientHandlers {
      * @param admin for what is long
      */
     public void enter(RequestTable.Builder table, Executor admin) {
+        enter(table, admin, new SqlFilters(admin, Clock.system()), Clock.system());
+    }
+
+    /** The same with SQL92 filters. */
+    public void enter(RequestTable.Builder table, Executor admin, SqlFilters filters, Clock clock) {
         table.onEventLoop(HeartBeat.SPEC, admission::heartbeat)
-                .onEventLoop(CheckClientConfig.SPEC, answering((request, on) -> check(request)))
+                .on(filters.executor(), CheckClientConfig.SPEC, answering(new SubscriptionCheck(filters, clock)::check))
                 .onEventLoop(UnregisterClient.SPEC, answering(this::unregister))
                 .onEventLoop(GetConsumerListByGroup.SPEC, answering((request, on) -> members(request)))
                 .onEventLoop(LockQueues.LOCK, answering(this::lock))
@@ -72,17 +79,6 @@ public final class ClientHandlers {
                 .on(admin, GetProducerConnectionList.SPEC, answering((request, on) -> producers(request)))
                 .on(admin, GetAllProducerInfo.SPEC, answering((request, on) -> allProducers()))
                 .on(admin, QuerySubscriptionByConsumer.SPEC, answering((request, on) -> subscription(request)));
-    }
-
-    private static Reply check(CheckClientConfig request) {
-        Subscription subscription = request.subscription();
-        if (subscription != null && !subscription.isByTags()) {
-            throw new RequestFailed(
-                    ResponseCode.SYSTEM_ERROR,
-                    "The broker does not support consumer to filter message by "
-                            + Quoted.bounded(subscription.expressionType()));
-        }
-        return Reply.OK;
     }
 
     private Reply unregister(UnregisterClient request, Exchange exchange) {

@@ -160,7 +160,7 @@ public final class ConsumerGroup {
                 : counted.computeIfAbsent(new Wish(member, topic), wish -> counting(own, topic));
     }
 
-    /** The union of the members' subscriptions to a topic, with the newest version; null when no member has one. */
+    /** The union of the members' subscriptions to a topic, or the newest if that is SQL92; null when no member has one. */
     public PullGroups.@Nullable Subscribed subscribedByAny(String topic) {
         PullGroups.Subscribed cached = wanted.get(topic);
         if (cached != null) {
@@ -181,8 +181,11 @@ public final class ConsumerGroup {
                         newest.broadcasting(),
                         newest.sharing(),
                         newest.version(),
-                        TagSelection.anyOf(
-                                all.stream().map(PullGroups.Subscribed::tags).toList())));
+                        newest.tags().isSql()
+                                ? newest.tags()
+                                : TagSelection.anyOf(all.stream()
+                                        .map(PullGroups.Subscribed::tags)
+                                        .toList())));
     }
 
     private PullGroups.Subscribed counting(PullGroups.Subscribed own, String topic) {

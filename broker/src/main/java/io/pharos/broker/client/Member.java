@@ -59,7 +59,8 @@ public final class Member {
         boolean sharing = isSharing(membership);
         Map<String, Subscribed> selections = new HashMap<>();
         membership.subscriptions().values().stream()
-                .filter(Subscription::isByTags)
+                .filter(subscription ->
+                        subscription.isByTags() || subscription.expressionType().equals(Subscription.SQL92))
                 .forEach(subscription -> selections.put(
                         subscription.topic(),
                         new Subscribed(true, broadcasting, sharing, subscription.version(), tagsOf(subscription))));
@@ -72,6 +73,9 @@ public final class Member {
 
     /** By the hashes that it sent, as the original selects; by the expression when it sent none. */
     private static TagSelection tagsOf(Subscription subscription) {
+        if (!subscription.isByTags()) {
+            return TagSelection.ofSql(subscription.expression());
+        }
         boolean all = subscription.expression().equals("*");
         return all || subscription.tagCodes().isEmpty()
                 ? TagSelection.parse(subscription.expression())

@@ -305,6 +305,12 @@ public final class BrokerKeys {
     public static final ConfigKey<Long> MAX_MSGS_NUM_BATCH =
             number("maxMsgsNumBatch", 64, 1, 10_000, Use.LIVE, "Maximum results of a query by key.");
 
+    // Filters
+    public static final ConfigKey<Boolean> ENABLE_PROPERTY_FILTER =
+            flag("enablePropertyFilter", true, Use.LIVE, "Allows SQL92 filters.");
+    public static final ConfigKey<Boolean> FILTER_SUPPORT_RETRY = flag(
+            "filterSupportRetry", false, Use.LIVE, "Applies a consumer's SQL92 filter to its retried messages too.");
+
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(
             "permissionGraceSeconds",

@@ -135,9 +135,9 @@ final class OriginalKeys {
                     liteEventFullDispatchDelayTime=10000 liteEventFullDispatchDelayTimeForWildcardGroup=10000
                     liteLagLatencyCollectEnable=false liteLagLatencyMetricsEnable=false liteLagCountMetricsEnable=false
                     liteLagLatencyTopK=50"""),
-            new Group(Kind.UNUSED, "Messages are filtered by tags only yet.", """
-                    enablePropertyFilter=false enableCalcFilterBitMap=false expectConsumerNumUseFilter=32
-                    maxErrorRateOfBloomFilter=20 filterDataCleanTimeSpan=86400000 filterSupportRetry=false
+            new Group(Kind.UNUSED, "SQL92 filters run during pulls, without precomputed bitmaps.", """
+                    enableCalcFilterBitMap=false expectConsumerNumUseFilter=32
+                    maxErrorRateOfBloomFilter=20 filterDataCleanTimeSpan=86400000
                     enableConsumeQueueExt=false mappedFileSizeConsumeQueueExt=50331648 bitMapLengthConsumeQueueExt=64
                     filterServerNums=0"""),
             new Group(Kind.UNUSED, "Metrics are shown by metricsAddress and metricsPort.", """

@@ -1,13 +1,17 @@
 package io.pharos.broker.pull;
 
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.store.MessageStore;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -102,16 +106,37 @@ public final class PullRules {
      *
      * @throws RequestFailed when there is none, or it may not be followed
      */
-    TagSelection tagsOf(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
-        String type = request.expressionType();
-        if (type != null && !type.isEmpty() && !type.equals("TAG")) {
-            throw new RequestFailed(
-                    ResponseCode.SYSTEM_ERROR,
-                    "The broker does not support consumer to filter message by " + Quoted.bounded(type));
+    TagSelection selectionOf(
+            PullMessage request,
+            Connection connection,
+            PullGroups.@Nullable Subscribed subscribed,
+            SqlFilters filters) {
+        String type = Objects.requireNonNullElse(request.expressionType(), "");
+        boolean byTags = type.isEmpty() || type.equals(Subscription.TAG);
+        if (!byTags) {
+            filters.checkSupported(type);
         }
+        TagSelection selection;
         if (request.has(PullMessage.SUBSCRIPTION)) {
-            return TagSelection.parse(request.subscription());
+            String expression = Objects.requireNonNullElse(request.subscription(), "");
+            selection = byTags ? TagSelection.parse(expression) : TagSelection.ofSql(expression);
+        } else {
+            selection = registeredSelection(request, subscribed);
         }
+        if (selection.isSql()) {
+            filters.checkSupported(Subscription.SQL92);
+        } else if (filters.filtersRetries()
+                && selection.isAll()
+                && request.topic().startsWith(Names.RETRY)) {
+            return TagSelection.ofSqlByTopic(topic -> {
+                PullGroups.Subscribed origin = groups.subscribed(request.consumerGroup(), topic, connection.id());
+                return origin == null ? null : origin.tags().sqlFor(topic);
+            });
+        }
+        return selection;
+    }
+
+    private TagSelection registeredSelection(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
         if (subscribed == null) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_NOT_EXIST,

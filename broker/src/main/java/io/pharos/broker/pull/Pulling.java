@@ -2,6 +2,7 @@ package io.pharos.broker.pull;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.LentBody;
@@ -47,6 +48,7 @@ public final class Pulling implements ArrivalListener {
     private final Clock clock;
     private final PullObserver observer;
     private final Executor disk;
+    private final SqlFilters filters;
     private final Places places;
     private final Waiters waiters;
     private final EarlyPulls early;
@@ -66,6 +68,20 @@ public final class Pulling implements ArrivalListener {
             Clock clock,
             PullObserver observer,
             Executor disk) {
+        this(store, rules, progress, settings, clock, observer, disk, new SqlFilters(disk, clock));
+    }
+
+    /** The same with SQL92 filters. */
+    public Pulling(
+            MessageStore store,
+            PullRules rules,
+            Progress progress,
+            PullSettings settings,
+            Clock clock,
+            PullObserver observer,
+            Executor disk,
+            SqlFilters filters) {
+        this.filters = filters;
         this.store = store;
         this.rules = rules;
         this.progress = progress;
@@ -179,10 +195,10 @@ public final class Pulling implements ArrivalListener {
 
     private CompletionStage<Reply> pull(
             PullMessage request, Connection connection, PullGroups.@Nullable Subscribed subscribed) {
-        TagSelection tags = rules.tagsOf(request, subscribed);
+        TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
         // The first look into a queue's files takes the disk, and a commit looks too.
         return store.isUnopened(request.topic(), request.queueId())
-                ? onDisk(request, connection, () -> pullOpened(request, connection, subscribed, tags))
+                ? offload(disk, request, connection, () -> pullOpened(request, connection, subscribed, tags))
                 : pullOpened(request, connection, subscribed, tags);
     }
 
@@ -236,7 +252,8 @@ public final class Pulling implements ArrivalListener {
         Found found = look(request, request.queueOffset(), tags, false);
         return found != null
                 ? answer(request, connection, tags, found)
-                : onDisk(
+                : offload(
+                        readerOf(tags),
                         request,
                         connection,
                         () -> answer(request, connection, tags, read(request, request.queueOffset(), tags)));
@@ -287,9 +304,9 @@ public final class Pulling implements ArrivalListener {
         }
     }
 
-    /** Whoever else is served by the event loop that this pull came on must not wait for the disk. */
-    private CompletionStage<Reply> onDisk(
-            PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> answer) {
+    /** Whoever else is served by the event loop that this pull came on must not wait for the disk or a filter. */
+    private CompletionStage<Reply> offload(
+            Executor reader, PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> answer) {
         long since = clock.monotonicNanos();
         return CompletableFuture.supplyAsync(
                         () -> {
@@ -298,7 +315,7 @@ public final class Pulling implements ArrivalListener {
                                 if (!connection.isOpen() || waited > DISK_PATIENCE.toNanos()) {
                                     throw new RequestFailed(
                                             ResponseCode.SYSTEM_BUSY,
-                                            "too many consumers ask for old messages; the disk is behind by "
+                                            "too many consumers ask for old messages or use slow filters; reads are behind by "
                                                     + waited / 1_000_000 + " ms");
                                 }
                                 return answer.get();
@@ -306,8 +323,12 @@ public final class Pulling implements ArrivalListener {
                                 throw noted(request, connection, refusal);
                             }
                         },
-                        disk)
+                        reader)
                 .thenCompose(Function.identity());
+    }
+
+    private Executor readerOf(TagSelection tags) {
+        return tags.isSql() ? filters.executor() : disk;
     }
 
     private CompletionStage<Reply> answer(PullMessage request, Connection connection, TagSelection tags, Found found) {
@@ -387,7 +408,7 @@ public final class Pulling implements ArrivalListener {
                 then.accept(found);
                 return;
             }
-            disk.execute(() -> {
+            readerOf(waiter.tags()).execute(() -> {
                 try {
                     then.accept(read(waiter.request(), waiter.offset(), waiter.tags()));
                 } catch (RuntimeException failure) {
@@ -435,11 +456,17 @@ public final class Pulling implements ArrivalListener {
         return Objects.requireNonNull(look(request, offset, tags, true));
     }
 
-    /** Reads from the store; null when that would have to wait for the disk and may not. */
+    /** Reads from the store; null when that would have to wait for the disk or run an SQL92 filter, and may not. */
     private @Nullable Found look(PullMessage request, long offset, TagSelection tags, boolean mayWait) {
+        if (tags.isSql() && !mayWait) {
+            return null;
+        }
         Integer asked = request.maxBytes();
         int bytes = asked == null || asked <= 0 ? MOST_BYTES : asked;
         TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
+        if (tags.isSql()) {
+            filter = filters.forRead(request.topic(), tags::sqlFor);
+        }
         long began = clock.monotonicNanos();
         try {
             String topic = request.topic();

@@ -455,7 +455,7 @@ class ClientHandlersTest {
     }
 
     @Test
-    void onlyTagsSelect() {
+    void disabledSqlFiltersAreRefused() {
         Subscription tags = Subscription.toTags("t", "a", 1);
         Subscription sql = new Subscription("t", "a > 1", new TreeSet<>(), List.of(), 1, "SQL92", false);
         assertThat(answer(world.connect(), new CheckClientConfig("a", "g", null, tags))
@@ -463,6 +463,8 @@ class ClientHandlersTest {
                 .isZero();
         Reply refused = answer(world.connect(), new CheckClientConfig("a", "g", null, sql));
         assertThat(refused.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
-        assertThat(refused.remark()).isEqualTo("The broker does not support consumer to filter message by SQL92");
+        assertThat(refused.remark())
+                .isEqualTo(
+                        "The broker does not support consumer to filter message by SQL92; set enablePropertyFilter=true");
     }
 }

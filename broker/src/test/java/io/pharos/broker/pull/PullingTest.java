@@ -261,13 +261,13 @@ class PullingTest {
         CompletableFuture<Reply> late = broker.ask(Pulls.at(0), broker.client);
         broker.clock.advance(Duration.ofSeconds(21));
         waiting.forEach(Runnable::run);
-        assertThat(late.join().remark()).contains("the disk is behind by 21000 ms");
+        assertThat(late.join().remark()).contains("reads are behind by 21000 ms");
         assertThat(broker.heard)
                 .as("who has gone was refused nothing")
                 .filteredOn(line -> line.startsWith("refused"))
                 .singleElement()
                 .asString()
-                .endsWith("the disk is behind by 21000 ms");
+                .endsWith("reads are behind by 21000 ms");
 
         broker.disk = task -> {
             throw new RejectedExecutionException("full");

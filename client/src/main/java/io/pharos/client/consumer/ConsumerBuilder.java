@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +52,26 @@ public final class ConsumerBuilder {
 
     /** Subscribes to the messages with one of some tags, written {@code "paid || shipped"}. */
     public ConsumerBuilder subscribe(String topic, String tags) {
+        return add(
+                topic,
+                name -> Subscription.toTags(name, tags.trim(), context.clock().wallMillis()));
+    }
+
+    /**
+     * Subscribes to the messages whose properties match an SQL92 expression, such as {@code "price > 10 AND TAGS = 'paid'"}.
+     * Brokers validate it when the consumer starts, which throws {@link InvalidArgumentException} for an invalid one.
+     */
+    public ConsumerBuilder subscribeWhere(String topic, String sql) {
+        Arguments.require(!sql.isBlank(), "the SQL92 filter is empty; use subscribe for all messages");
+        return add(topic, name -> Subscription.toSql(name, sql, context.clock().wallMillis()));
+    }
+
+    private ConsumerBuilder add(String topic, Function<String, Subscription> subscription) {
         String wireTopic = Arguments.topic(context.namespace().wrap(Arguments.topic(topic)));
         Arguments.require(
                 !subscriptions.containsKey(wireTopic),
-                "topic [" + topic + "] is subscribed twice; join its tags with '||'");
-        subscriptions.put(
-                wireTopic,
-                Subscription.toTags(wireTopic, tags.trim(), context.clock().wallMillis()));
+                "topic [" + topic + "] is subscribed twice; join its tags with '||', or its filters with OR");
+        subscriptions.put(wireTopic, subscription.apply(wireTopic));
         return this;
     }
 
@@ -165,6 +179,7 @@ public final class ConsumerBuilder {
         context.children().checkOpen();
         GroupMember member = new GroupMember(context, settings(mode));
         try {
+            member.checkFilters(allowMissingTopics);
             member.start();
             member.awaitJoined(allowMissingTopics);
             return member;

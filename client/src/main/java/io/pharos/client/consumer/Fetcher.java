@@ -1,7 +1,6 @@
 package io.pharos.client.consumer;
 
 import io.pharos.protocol.broker.PullMessage;
-import io.pharos.protocol.broker.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +91,7 @@ final class Fetcher {
                 wait.toMillis(),
                 queue.subscription.expression(),
                 queue.subscription.version(),
-                Subscription.TAG,
+                queue.subscription.expressionType(),
                 maxBytes);
         return context.withBroker(
                 queue.id,

@@ -12,6 +12,7 @@ import io.pharos.protocol.broker.GetConsumerStatus;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.NotifyConsumerIdsChanged;
 import io.pharos.protocol.broker.ResetClientOffsets;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.Handler;
@@ -76,11 +77,25 @@ final class GroupMember {
                 failure -> context.failed("heartbeat", failure));
     }
 
+    /** Validates SQL92 filters before the first pull, which could skip messages for good. */
+    void checkFilters(boolean allowMissingTopics) {
+        for (Subscription subscription : context.settings.subscriptions().values()) {
+            if (!subscription.isByTags()) {
+                awaitRoutes(List.of(subscription.topic()), allowMissingTopics);
+                FilterCheck.run(context, subscription);
+            }
+        }
+    }
+
     void start() {
         context.guard.run(() -> {
             for (String topic : context.settings.subscriptions().keySet()) {
                 rebalancers.put(topic, new Rebalancer(topic, context, heartbeats, assignment));
                 watch(topic);
+                Route known = context.routes.get(topic);
+                if (known != null) {
+                    routeChanged(topic, known);
+                }
             }
             timer = context.guard.every(TICK, this::tick);
         });

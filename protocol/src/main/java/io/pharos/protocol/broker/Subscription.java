@@ -33,6 +33,9 @@ public record Subscription(
     /** Selects by tags. */
     public static final String TAG = "TAG";
 
+    /** Selects by an expression over message properties. */
+    public static final String SQL92 = "SQL92";
+
     private static final String WHAT = "subscription";
     private static final int MOST_TAGS = 32_768;
 
@@ -54,6 +57,11 @@ public record Subscription(
         }
         List<Integer> codes = tags.stream().map(String::hashCode).sorted().toList();
         return new Subscription(topic, tags.isEmpty() ? "*" : expression, tags, codes, version, TAG, false);
+    }
+
+    /** A subscription by an SQL92 expression. */
+    public static Subscription toSql(String topic, String expression, long version) {
+        return new Subscription(topic, expression, new TreeSet<>(), List.of(), version, SQL92, false);
     }
 
     /** Whether tags select. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
@@ -52,6 +53,13 @@ public final class ConsumeCommand extends MessagingCommand {
             description = "Only these tags, such as 'paid || shipped'. A group skips the others for good.")
     private String tags = "*";
 
+    @Option(
+            names = "--sql",
+            paramLabel = "FILTER",
+            description =
+                    "Only messages whose properties match, such as 'price > 10'. A group skips the others for good.")
+    private @Nullable String sql;
+
     @Option(names = "--count", paramLabel = "N", description = "Exits after N messages. Default: runs until Ctrl-C.")
     private long count = Long.MAX_VALUE;
 
@@ -83,8 +91,11 @@ public final class ConsumeCommand extends MessagingCommand {
         if (count < 1) {
             throw usage("--count must be 1 or more");
         }
-        PollConsumer consumer = consumer(client, group)
-                .subscribe(topic, tags)
+        if (sql != null && !tags.equals("*")) {
+            throw usage("--tag and --sql exclude each other; add TAGS = '...' to the filter");
+        }
+        ConsumerBuilder builder = consumer(client, group);
+        PollConsumer consumer = (sql == null ? builder.subscribe(topic, tags) : builder.subscribeWhere(topic, sql))
                 .startFrom(from)
                 .manualCommit()
                 .startPolling();
