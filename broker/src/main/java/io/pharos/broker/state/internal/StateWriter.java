@@ -1,0 +1,25 @@
+package io.pharos.broker.state.internal;
+
+import io.pharos.protocol.message.Message;
+import io.pharos.store.Appended;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Appends records that {@link StateComponent}s must see on the master too. Thread-safe. Calls do not wait for the disk,
+ * and throw {@link io.pharos.store.StoreRefused} if nothing was appended. A future completes, usually on the state
+ * thread, once its record is confirmed and applied. If it fails, the record may still be applied later.
+ */
+public interface StateWriter {
+    /** Appends a state record for {@link StateComponent#apply}. Accepted above the disk usage limit too. */
+    CompletableFuture<Appended> commit(StateComponent component, byte[] change);
+
+    /**
+     * Appends a message for {@link StateComponent#observe}.
+     *
+     * @param wait whether to wait for a synchronous flush and for synchronous slaves
+     */
+    CompletableFuture<Appended> append(Message message, boolean wait);
+
+    /** Completes once all records that are in the log now have been applied. */
+    CompletableFuture<Void> applied();
+}
