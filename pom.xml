@@ -67,6 +67,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>

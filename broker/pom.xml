@@ -21,6 +21,11 @@
       <version>${antlr.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-remoting</artifactId>
     </dependency>

@@ -41,7 +41,8 @@ public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
-    private static final Duration OFFSETS_NOTED = Duration.ofMillis(200);
+    private static final Duration OFFSETS_NOTED = Duration.ofMillis(100);
+    private static final Duration SNAPSHOT_CHECK = Duration.ofMillis(200);
     private static final Duration MEMBERS_NOTED = Duration.ofSeconds(10);
     private static final Duration PULSE_PATIENCE = Duration.ofSeconds(2);
 
@@ -115,6 +116,9 @@ public final class Broker implements AutoCloseable {
                 clock);
         nameServers.configure(config);
         RequestTable.Builder table = requestTable(settings, statistics, access, noise);
+        files.recover();
+        files.state().lead();
+        files.becomeMaster();
         arrivals.deliverTo(messaging.pulling(), files.delayed());
         // Before the first request: an update that is answered has its effect.
         settings.onChange(live -> reconfigure(this.config.updated(settings.current())));
@@ -179,7 +183,7 @@ public final class Broker implements AutoCloseable {
         offsetFlush = threads.keeping()
                 .every(
                         Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)),
-                        files.offsets()::persist);
+                        files.offsets()::maintain);
     }
 
     private void onceCaughtUp(Runnable task) {
@@ -225,10 +229,10 @@ public final class Broker implements AutoCloseable {
                     "mqadmin updateBrokerConfig -b " + address() + " -k brokerPermission -v 6");
         }
         messaging.pulling().start(threads.timer());
-        files.delayed().start();
         statistics.start(threads.timer());
         scheduleOffsetFlush();
         threads.keeping().every(OFFSETS_NOTED, files.offsets()::note);
+        threads.snapshots().every(SNAPSHOT_CHECK, this::writeSnapshots);
         threads.keeping().every(MEMBERS_NOTED, () -> members.note(this::present));
         files.topics().onChange(nameServers::changed);
         routePermission.watch(threads.timer(), nameServers::changed);
@@ -237,6 +241,10 @@ public final class Broker implements AutoCloseable {
                 .serving(
                         new Readiness(files.store(), nameServers::status),
                         List.of(new Pulse("an event loop", server::turn, PULSE_PATIENCE)));
+    }
+
+    private void writeSnapshots() {
+        files.state().snapshots().writeIfDue(Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)));
     }
 
     private List<Away> present() {

@@ -9,10 +9,14 @@ import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.role.internal.Role;
+import io.pharos.broker.schedule.internal.WorkLoop;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
@@ -21,6 +25,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * All that a broker keeps on the disk, in the original's folders and files.
  *
  * @param queues of the topics, as the store fills them
+ * @param state not started yet, so that more components can register
+ * @param scheduler runs while the broker is a master
  */
 record BrokerFiles(
         MessageStore store,
@@ -35,8 +44,13 @@ record BrokerFiles(
         Groups groups,
         StoreQueues queues,
         Offsets offsets,
-        DelayedMessages delayed) {
+        DelayedMessages delayed,
+        StateLog state,
+        Role role,
+        WorkLoop scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerFiles.class);
+
+    private static final int APPLY_TIMEOUT_SECONDS = 60;
 
     /** Includes the copies made while the table is written: 550,000 offsets on the default heap. */
     private static final int HEAP_OF_AN_OFFSET = 470;
@@ -93,11 +107,54 @@ record BrokerFiles(
             DelayLevels levels = StoreSetup.delays(config);
             DelayedMessages delayed = DelayedMessages.open(
                     store, levels, folder.resolve("delayOffset.json"), topics::writeQueues, clock, delaying);
-            return new BrokerFiles(store, topics, groups, queues, offsets, delayed);
+            StateLog state = new StateLog(store, folder.resolve("state"), FileOps.system(), clock);
+            WorkLoop scheduler = new WorkLoop(delaying, clock, state::applied);
+            return new BrokerFiles(store, topics, groups, queues, offsets, delayed, state, new Role(), scheduler)
+                    .logged();
         } catch (IOException | RuntimeException failure) {
             store.close();
             throw failure;
         }
+    }
+
+    private BrokerFiles logged() {
+        topics.logTo(state, this::topicDeleted);
+        groups.logTo(state);
+        offsets.logTo(state, role);
+        delayed.logTo(state, scheduler);
+        return this;
+    }
+
+    /** A master deletes the queues where it serves the request, so that the state thread does not wait for the disk. */
+    private void topicDeleted(String topic, long offset) {
+        state.topicDeleted(topic, offset);
+        if (!role.isMaster() && store.begun(topic) < offset) {
+            try {
+                store.deleteQueuesBefore(topic, offset);
+            } catch (IOException failure) {
+                LOG.error("queues of a deleted topic remain topic=[{}]", Quoted.bounded(topic), failure);
+            }
+        }
+    }
+
+    /** Replays the log. To be called once all components and master services are registered. */
+    void recover() throws IOException {
+        role.register(scheduler);
+        state.start();
+    }
+
+    /** Starts a master's work. The whole log must be confirmed. */
+    void becomeMaster() throws IOException {
+        try {
+            state.applied().get(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException failure) {
+            throw new IOException("the commit log could not be applied: " + failure, failure);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while applying the commit log", stop);
+        }
+        delayed.settle();
+        role.becomeMaster();
     }
 
     /**
@@ -137,17 +194,17 @@ record BrokerFiles(
      */
     List<String> close() {
         List<String> problems = new ArrayList<>();
-        try {
-            offsets.persist();
-        } catch (UncheckedIOException failure) {
-            LOG.error("offsets not stored; groups consume again what they have since the last copy", failure);
-            problems.add("offsets were not stored, groups may consume again what they have: " + failure.getMessage());
+        try (store) {
+            offsets.maintain();
             offsets.note();
-        } finally {
-            store.close();
-            if (!delayed.saveLast()) {
-                problems.add("what was delivered of delayed messages was not stored, some may come twice");
-            }
+            role.becomeSlave();
+            state.close();
+            offsets.persist();
+        } catch (IOException | UncheckedIOException failure) {
+            LOG.error("snapshots not written, the next start replays the commit log", failure);
+            problems.add(
+                    "offsets were not stored in their file, and topics may not be; start this broker again before you hand"
+                            + " its store to Apache RocketMQ: " + failure.getMessage());
         }
         if (!store.isClean()) {
             problems.add("not all messages are known to be on the disk, the next start looks for what is missing");

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * What runs before the rest of a broker is there, and ends after it.
  *
  * @param timer for what is short: deadlines of calls, held pulls, the registry of clients
- * @param delaying delivers delayed messages
+ * @param delaying runs scheduled work
  * @param keeping writes small files: offsets, credentials
+ * @param snapshots writes the snapshots of the state log
  * @param admin for what administrators ask: it may be long
  * @param creating makes the topics and groups that a first message or heartbeat waits for
  * @param lookups waits for the disk when clients ask for something single: offsets by time, messages that come back
@@ -36,6 +37,7 @@ record BrokerThreads(
         EventLoop timer,
         EventLoop delaying,
         EventLoop keeping,
+        EventLoop snapshots,
         WorkerPool admin,
         WorkerPool creating,
         WorkerPool lookups,
@@ -69,6 +71,7 @@ record BrokerThreads(
                     timer,
                     new EventLoop("delays"),
                     new EventLoop("offsets"),
+                    new EventLoop("snapshots"),
                     pool("admin"),
                     pool("creating"),
                     pool("lookups"),
@@ -121,6 +124,7 @@ record BrokerThreads(
         creating.close();
         delaying.close();
         keeping.close();
+        snapshots.close();
     }
 
     /** Ends the rest. */

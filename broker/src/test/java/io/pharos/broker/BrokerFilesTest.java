@@ -64,12 +64,16 @@ class BrokerFilesTest {
     private BrokerFiles open() throws Exception {
         BrokerConfig config = BrokerRig.config(folder);
         LogLimiter noise = new LogLimiter(clock, "updates", Duration.ofSeconds(10), 20);
-        return BrokerFiles.open(
+        BrokerFiles opened = BrokerFiles.open(
                 config,
                 config.inForce(FileOps.system(), noise).live(),
                 (topic, queueId, next) -> {},
                 new ManualScheduler(clock),
                 clock);
+        opened.recover();
+        opened.state().lead();
+        opened.becomeMaster();
+        return opened;
     }
 
     private long opened() {

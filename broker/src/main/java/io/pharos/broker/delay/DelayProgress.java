@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How far each level was delivered, in the original's {@code delayOffset.json}. Not thread-safe; blocks on the disk. */
+/** How far each level was delivered, in the original's {@code delayOffset.json}. Thread-safe; blocks on the disk. */
 final class DelayProgress {
     private final TableFile file;
     private final Clock clock;
@@ -38,7 +38,7 @@ final class DelayProgress {
     }
 
     /** The offset of a level's next message; 0 when none was delivered yet. */
-    long of(int level) {
+    synchronized long of(int level) {
         return stored.offsets().getOrDefault(level, 0L);
     }
 
@@ -48,7 +48,7 @@ final class DelayProgress {
     }
 
     /** Stores the offsets of levels, when they are others than before. */
-    void write(Map<Integer, Long> offsets) throws IOException {
+    synchronized void write(Map<Integer, Long> offsets) throws IOException {
         SortedMap<Integer, Long> changed = new TreeMap<>(stored.offsets());
         changed.putAll(offsets);
         if (changed.equals(stored.offsets())) {

@@ -3,24 +3,27 @@ package io.pharos.broker.delay;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.schedule.internal.WorkLoop;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.DataVersion;
 import io.pharos.remoting.LogLimiter;
-import io.pharos.store.Appended;
 import io.pharos.store.ArrivalListener;
-import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
-import io.pharos.store.TagFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -29,23 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives delayed messages to their topics when they are due. In a level all wait equally long, so the first of its queue is
- * due first, and one timer for each level is enough: it is set to that moment, not polled.
+ * Delivers delayed messages to their topics when they are due. Thread-safe.
  *
- * <p>Everything happens on the scheduler's thread, which should be one of its own; {@link #arrived} may be called on any.
- * How far it came is stored every second, but not before what was delivered is on the disk: after a crash deliveries may
- * happen once more, and none is lost.
+ * <p>In a broker, progress is part of the commit log ({@link #logTo}), so each message is delivered once. Without a state
+ * log ({@link #start}), progress is saved every second, and a crash may repeat deliveries.
  */
 public final class DelayedMessages implements ArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedMessages.class);
     private static final Duration STORE_PERIOD = Duration.ofSeconds(1);
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Store times may be this much ahead of a clock that was set back a little. */
-    private static final Duration CLOCK_SLACK = Duration.ofSeconds(10);
-
-    private static final int BATCH = 32;
-    private static final int BATCH_BYTES = 4 * 1024 * 1024;
+    /** A message arrives when it is confirmed, which can be long after its delay began. */
+    private static final long MAX_FIRST_CHECK_MILLIS = 100;
 
     private final MessageStore store;
     private final DelayProgress progress;
@@ -53,7 +50,9 @@ public final class DelayedMessages implements ArrivalListener {
     private final Clock clock;
     private final Scheduler scheduler;
     private final LogLimiter noise;
-    private final Level[] queues;
+    private final List<DelayLevel> queues = new ArrayList<>();
+    private volatile List<WorkLoop.Handle> handles = List.of();
+    private volatile @Nullable DelayState state;
 
     /** How far all levels were when the log ended at {@link #seenEnd}. */
     private Map<Integer, Long> seen = Map.of();
@@ -74,35 +73,9 @@ public final class DelayedMessages implements ArrivalListener {
         this.scheduler = scheduler;
         noise = new LogLimiter(clock, "delayed messages that were not delivered", Duration.ofSeconds(10), 20);
         // There may have been more levels, and what waits there is not to stay.
-        queues = new Level[Math.max(levels.count(), writeQueues.applyAsInt(DelayLevels.TOPIC))];
-        for (int i = 0; i < queues.length; i++) {
-            queues[i] = new Level(i + 1, levels.delay(Math.min(i + 1, levels.count())), progress.of(i + 1));
-        }
-    }
-
-    /** The queue of one level. */
-    private static final class Level {
-        private final int number;
-
-        private final Duration delay;
-
-        /** Of the next message to deliver. */
-        private volatile long offset;
-
-        /**
-         * Whether a look is on its way or under way; when none is, the queue was empty. The first is that of the start: what
-         * arrives before it may have older ones in front of it. Guarded by the level.
-         */
-        private boolean watched = true;
-
-        Level(int number, Duration delay, long offset) {
-            this.number = number;
-            this.delay = delay;
-            this.offset = offset;
-        }
-
-        int queueId() {
-            return number - 1;
+        int count = Math.max(levels.count(), writeQueues.applyAsInt(DelayLevels.TOPIC));
+        for (int level = 1; level <= count; level++) {
+            queues.add(new DelayLevel(store, level, levels.delay(Math.min(level, levels.count())), progress.of(level)));
         }
     }
 
@@ -124,7 +97,10 @@ public final class DelayedMessages implements ArrivalListener {
             throws IOException {
         DelayProgress progress = DelayProgress.open(file, FileOps.system(), clock);
         DelayedMessages delayed = new DelayedMessages(store, levels, progress, writeQueues, clock, scheduler);
-        delayed.settle();
+        // A slave's progress may be ahead of the log that it is still fetching.
+        if (store.fenced().isEmpty()) {
+            delayed.settle();
+        }
         return delayed;
     }
 
@@ -132,23 +108,48 @@ public final class DelayedMessages implements ArrivalListener {
      * Puts back offsets that lie beyond their queues, of a file that is another store's or has outlived its log. On the disk too,
      * before a message comes: after a crash it would be passed over.
      */
-    private void settle() throws IOException {
-        for (Level level : queues) {
-            long end = store.maxOffset(DelayLevels.TOPIC, level.queueId());
-            if (level.offset > end) {
-                LOG.warn("delay offset put back level=[{}] offset=[{}] end=[{}]", level.number, level.offset, end);
-                level.offset = end;
+    public void settle() throws IOException {
+        for (DelayLevel level : queues) {
+            long end = level.end();
+            if (level.offset() > end) {
+                LOG.warn("delay offset put back level=[{}] offset=[{}] end=[{}]", level.number, level.offset(), end);
+                level.resetTo(end);
                 boolean unused = write(Map.of(level.number, end));
             }
         }
     }
 
+    /** Keeps the progress in a state log, and delivers on a master's loop. Replaces {@link #start}. */
+    public void logTo(StateLog log, WorkLoop loop) {
+        DelayState component = new DelayState(queues, progress, log);
+        log.register(component);
+        state = component;
+        runOn(loop);
+    }
+
     /** Begins to deliver; to be called once. */
     public void start() {
-        for (Level level : queues) {
-            lookAfter(Duration.ZERO, level);
-        }
+        WorkLoop loop = new WorkLoop(scheduler, clock, () -> CompletableFuture.completedFuture(null));
+        runOn(loop);
+        loop.start();
         Scheduler.Cancellation unused = scheduler.every(STORE_PERIOD, this::save);
+    }
+
+    private void runOn(WorkLoop loop) {
+        DelayLevel.Sink sink = new Delivery();
+        handles = queues.stream()
+                .map(level -> loop.add("delay level " + level.number, now -> level.deliverDue(now, sink)))
+                .toList();
+    }
+
+    /** The progress, as a slave of Apache RocketMQ polls it. */
+    public DelayOffsets progress() {
+        return new DelayOffsets(DataVersion.NONE, DelayState.offsetsOf(queues));
+    }
+
+    /** Replaces the progress with that of an Apache RocketMQ master. Needs {@link #logTo}. */
+    public void adopt(DelayOffsets offsets) throws IOException {
+        Objects.requireNonNull(state, "state").adopt(offsets);
     }
 
     /** Stores how far it had come when the log ended where it is on the disk now. */
@@ -175,11 +176,7 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     private Map<Integer, Long> next() {
-        Map<Integer, Long> offsets = new TreeMap<>();
-        for (Level level : queues) {
-            offsets.put(level.number, level.offset);
-        }
-        return offsets;
+        return DelayState.offsetsOf(queues);
     }
 
     private boolean write(Map<Integer, Long> offsets) {
@@ -201,30 +198,42 @@ public final class DelayedMessages implements ArrivalListener {
      */
     public CompletableFuture<Long> skipTo(int level, long offset) {
         return CompletableFuture.supplyAsync(
-                () -> skip(level, offset), task -> scheduler.schedule(Duration.ZERO, task));
+                        () -> checked(level, offset), task -> scheduler.schedule(Duration.ZERO, task))
+                .thenCompose(queue -> {
+                    long before = queue.offset();
+                    return skip(queue, offset).thenApply(done -> before);
+                });
     }
 
-    private long skip(int number, long offset) {
+    private DelayLevel checked(int number, long offset) {
         try {
-            if (number < 1 || number > queues.length || offset > store.maxOffset(DelayLevels.TOPIC, number - 1)) {
+            if (number < 1
+                    || number > queues.size()
+                    || offset > queues.get(number - 1).end()) {
                 throw new RequestFailed(
                         ResponseCode.INVALID_PARAMETER, "delay level " + number + " has no offset " + offset);
             }
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-        Level level = queues[number - 1];
-        long before = level.offset;
-        level.offset = Math.max(before, offset);
-        return before;
+        return queues.get(number - 1);
+    }
+
+    private CompletableFuture<?> skip(DelayLevel level, long offset) {
+        DelayState logged = state;
+        if (logged != null) {
+            return logged.skipTo(level, offset);
+        }
+        level.advanceTo(offset);
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Messages that wait. */
     public long waiting() {
         long waiting = 0;
-        for (Level level : queues) {
+        for (DelayLevel level : queues) {
             try {
-                waiting += Math.max(0, store.maxOffset(DelayLevels.TOPIC, level.queueId()) - level.offset);
+                waiting += Math.max(0, level.end() - level.offset());
             } catch (IOException unreadable) {
                 LOG.debug("delayed messages not counted level=[{}]", level.number, unreadable);
             }
@@ -235,11 +244,11 @@ public final class DelayedMessages implements ArrivalListener {
     /** The offsets of all levels, as the original's runtime table shows them: {@code next,end}. */
     public Map<Integer, String> offsets() {
         Map<Integer, String> offsets = new TreeMap<>();
-        for (Level level : queues) {
+        for (DelayLevel level : queues) {
             try {
-                offsets.put(level.number, level.offset + "," + store.maxOffset(DelayLevels.TOPIC, level.queueId()));
+                offsets.put(level.number, level.offset() + "," + level.end());
             } catch (IOException unreadable) {
-                offsets.put(level.number, level.offset + ",-1");
+                offsets.put(level.number, level.offset() + ",-1");
             }
         }
         return offsets;
@@ -247,128 +256,58 @@ public final class DelayedMessages implements ArrivalListener {
 
     @Override
     public void arrived(String topic, int queueId, long nextOffset) {
-        if (topic.equals(DelayLevels.TOPIC) && queueId < queues.length) {
-            watch(queues[queueId], queues[queueId].delay);
+        List<WorkLoop.Handle> all = handles;
+        if (topic.equals(DelayLevels.TOPIC) && queueId < all.size()) {
+            all.get(queueId)
+                    .wakeAt(clock.wallMillis() + Math.min(queues.get(queueId).delayMillis, MAX_FIRST_CHECK_MILLIS));
         }
     }
 
-    /** Looks after a while, unless a look is on its way already: that one is earlier. */
-    private void watch(Level level, Duration delay) {
-        synchronized (level) {
-            if (level.watched) {
-                return;
+    private final class Delivery implements DelayLevel.Sink {
+        @Override
+        public boolean deliver(DelayLevel level, MessageRecord record) {
+            Message message = WaitingRoom.leave(record);
+            // One that was deleted since may be there anew, and is to have nothing of the old one.
+            boolean isDeleted = message != null && record.physicalOffset() < store.begun(message.topic());
+            int count = message == null || isDeleted ? 0 : writeQueues.applyAsInt(message.topic());
+            if (message != null && count > 0) {
+                // Its topic may have fewer queues than when it was sent, and nobody reads the others.
+                return append(level, record, message.inQueue(message.queueId() % count));
             }
-            level.watched = true;
-        }
-        lookAfter(delay, level);
-    }
-
-    private void look(Level level) {
-        @Nullable Duration next = PAUSE;
-        try {
-            next = deliver(level);
-        } catch (IOException | RuntimeException | Error failure) {
-            // Whatever it was, the level goes on: all retries pass through here.
             if (noise.allows()) {
                 LOG.warn(
-                        "delayed messages wait longer level=[{}] offset=[{}] reason=[{}]",
-                        level.number,
-                        level.offset,
-                        failure.getMessage());
+                        "delayed message not delivered offset=[{}] reason=[{}]",
+                        record.physicalOffset(),
+                        message == null ? "it does not say where it belongs" : "its topic was deleted");
             }
+            return false;
         }
-        if (next != null) {
-            // Still watched: a message that arrives now is due later, and must not put its own look in the place of
-            // this one.
-            lookAfter(next, level);
-            return;
-        }
-        synchronized (level) {
-            level.watched = false;
-        }
-        if (hasMore(level)) {
-            // It came after the read, and found a look on its way.
-            watch(level, Duration.ZERO);
-        }
-    }
 
-    private void lookAfter(Duration delay, Level level) {
-        Scheduler.Cancellation unused = scheduler.schedule(delay, () -> look(level));
-    }
-
-    private boolean hasMore(Level level) {
-        try {
-            return store.maxOffset(DelayLevels.TOPIC, level.queueId()) > level.offset;
-        } catch (IOException unreadable) {
-            return true;
-        }
-    }
-
-    /** Delivers what is due; gives how long to wait for the next, null when nothing waits. */
-    private @Nullable Duration deliver(Level level) throws IOException {
-        Found found = store.read(DelayLevels.TOPIC, level.queueId(), level.offset, BATCH, BATCH_BYTES, TagFilter.ALL);
-        try {
-            if (found.status() != Found.Status.FOUND) {
-                boolean moved = found.next() != level.offset;
-                level.offset = found.next();
-                return moved ? Duration.ZERO : null;
-            }
-            for (ByteBuffer records : found.buffers()) {
-                for (int at = 0; at < records.limit(); ) {
-                    MessageRecord record = MessageRecord.at(records, at, records.limit());
-                    if (record == null) {
-                        throw new IOException("no record where the queue of level " + level.number + " shows one");
-                    }
-                    Duration left = untilDue(level, record);
-                    if (!left.isZero()) {
-                        return left;
-                    }
-                    give(record);
-                    level.offset = record.queueOffset() + 1;
-                    at += record.size();
+        private boolean append(DelayLevel level, MessageRecord record, Message message) {
+            DelayState logged = state;
+            try {
+                if (logged != null) {
+                    logged.deliver(level, record.queueOffset(), message);
+                } else {
+                    var unused = store.append(message, false);
+                    level.advanceTo(record.queueOffset() + 1);
                 }
+                return true;
+            } catch (StoreRefused refused) {
+                if (refused.reason() != StoreRefused.Reason.ILLEGAL) {
+                    throw refused;
+                }
+                LOG.error(
+                        "delayed message cannot be delivered offset=[{}] reason=[{}]",
+                        record.physicalOffset(),
+                        refused.getMessage());
+                return false;
             }
-            level.offset = found.next();
-            return Duration.ZERO;
-        } finally {
-            found.release();
         }
-    }
 
-    /** A clock that was set back makes nobody wait longer than the level says. */
-    private Duration untilDue(Level level, MessageRecord record) {
-        long left = record.storeMillis() + level.delay.toMillis() - clock.wallMillis();
-        return left <= 0 || left > level.delay.plus(CLOCK_SLACK).toMillis() ? Duration.ZERO : Duration.ofMillis(left);
-    }
-
-    private void append(MessageRecord record, Message message) {
-        try {
-            CompletableFuture<Appended> unused = store.append(message, false);
-        } catch (StoreRefused refused) {
-            if (refused.reason() != StoreRefused.Reason.ILLEGAL) {
-                throw refused;
-            }
-            // It will never be taken, and must not keep those behind it waiting.
-            LOG.error(
-                    "delayed message cannot be delivered offset=[{}] reason=[{}]",
-                    record.physicalOffset(),
-                    refused.getMessage());
-        }
-    }
-
-    private void give(MessageRecord record) {
-        Message message = WaitingRoom.leave(record);
-        // One that was deleted since may be there anew, and is to have nothing of the old one.
-        boolean isDeleted = message != null && record.physicalOffset() < store.begun(message.topic());
-        int queues = message == null || isDeleted ? 0 : writeQueues.applyAsInt(message.topic());
-        if (message != null && queues > 0) {
-            // Its topic may have fewer queues than when it was sent, and nobody reads the others.
-            append(record, message.queueId() < queues ? message : message.inQueue(message.queueId() % queues));
-        } else if (noise.allows()) {
-            LOG.warn(
-                    "delayed message not delivered offset=[{}] reason=[{}]",
-                    record.physicalOffset(),
-                    message == null ? "it does not say where it belongs" : "its topic was deleted");
+        @Override
+        public void skipTo(DelayLevel level, long offset) {
+            var unused = skip(level, offset);
         }
     }
 }

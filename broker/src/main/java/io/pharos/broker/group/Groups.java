@@ -2,6 +2,8 @@ package io.pharos.broker.group;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.Topics;
@@ -11,14 +13,12 @@ import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Permission;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscription groups of the broker. What changes is on the disk before a method returns; readers take one reference
- * to an immutable table. Thread-safe. The file is the original's {@code subscriptionGroup.json}.
+ * The subscription groups of the broker, in Apache RocketMQ's {@code subscriptionGroup.json}. A change is durable before
+ * its method returns. In a broker it is a commit log record and the file is a snapshot ({@link #logTo}). Thread-safe.
  */
 public final class Groups {
     private static final int MOST_CHARACTERS = 120;
@@ -46,21 +46,16 @@ public final class Groups {
             "CID_ONSAPI_OWNER",
             "CID_RMQ_SYS_TRANS");
 
-    private final TableFile file;
     private final TableQuota quota;
-    private final Clock clock;
     private volatile boolean autoCreate;
     private final Object writing = new Object();
-    private volatile GroupTable table = new GroupTable(DataVersion.NONE, Map.of(), Map.of());
-
-    /** The groups of the table, where each pull and heartbeat finds them fast. */
-    private volatile Map<String, GroupConfig> byName = Map.of();
+    private final GroupState state;
+    private volatile @Nullable ChangeLog changeLog;
 
     private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota) {
         this.quota = quota;
-        this.file = file;
         this.autoCreate = autoCreate;
-        this.clock = clock;
+        state = new GroupState(file, clock);
     }
 
     /**
@@ -87,19 +82,28 @@ public final class Groups {
         Optional<byte[]> content = file.load("to begin without groups");
         Groups groups = new Groups(file, autoCreate, clock, quota);
         if (content.isPresent()) {
-            groups.publish(GroupTable.decode(ByteBuffer.wrap(content.get())));
+            groups.state.load(GroupTable.decode(ByteBuffer.wrap(content.get())));
         }
         groups.addBuiltIn();
         return groups;
     }
 
+    /** Stores changes as records of a state log from now on. */
+    public void logTo(StateLog log) {
+        log.register(state);
+        changeLog = log.changesOf(state);
+    }
+
+    /** Replaces the table with that of an Apache RocketMQ master. */
+    public void adopt(GroupTable table) throws IOException {
+        state.replace(table);
+    }
+
     private void addBuiltIn() throws IOException {
-        synchronized (writing) {
-            Map<String, GroupConfig> changed = new TreeMap<>(table.groups());
-            BUILT_IN.forEach(name -> changed.putIfAbsent(name, GroupConfig.of(name)));
-            if (!changed.keySet().equals(table.groups().keySet())) {
-                write(changed, table.forbidden());
-            }
+        Map<String, GroupConfig> added = new TreeMap<>();
+        BUILT_IN.stream().filter(name -> !contains(name)).forEach(name -> added.put(name, GroupConfig.of(name)));
+        if (!added.isEmpty()) {
+            state.writeThrough(new GroupState.Delta(added, Map.of(), List.of()));
         }
     }
 
@@ -110,7 +114,7 @@ public final class Groups {
 
     /** A group; null when there is none of that name. */
     public @Nullable GroupConfig find(String group) {
-        return byName.get(group);
+        return state.find(group);
     }
 
     /** Whether there is such a group. */
@@ -125,16 +129,26 @@ public final class Groups {
      */
     public void createAll(Collection<String> names) {
         synchronized (writing) {
-            Map<String, GroupConfig> changed = new TreeMap<>(table.groups());
+            Map<String, GroupConfig> changed = new TreeMap<>();
             for (String name : names) {
                 if (find(name) == null) {
                     checkCreatable(name);
                     changed.put(name, GroupConfig.of(name));
                 }
             }
-            int created = changed.size() - table.groups().size();
-            if (created > 0) {
-                store(created + " groups", changed, table.forbidden());
+            ChangeLog log = changeLog;
+            String what = changed.size() + " groups";
+            GroupState.Delta delta = new GroupState.Delta(changed, Map.of(), List.of());
+            if (changed.isEmpty()) {
+                return;
+            } else if (log == null || log.isWritable()) {
+                store(what, delta);
+            } else {
+                // Consumers send heartbeats to slaves too, and may reach one before the master.
+                store(what, delta, () -> {
+                    state.change(delta);
+                    log.changedLocally();
+                });
             }
         }
     }
@@ -175,12 +189,12 @@ public final class Groups {
 
     /** All groups by name. */
     public Map<String, GroupConfig> all() {
-        return table.groups();
+        return table().groups();
     }
 
     /** The whole table, as one immutable value. */
     public GroupTable table() {
-        return table;
+        return state.table();
     }
 
     /**
@@ -213,9 +227,9 @@ public final class Groups {
         wanted.forEach(Groups::check);
         List<Change> changes = new ArrayList<>();
         synchronized (writing) {
-            Map<String, GroupConfig> changed = new TreeMap<>(table.groups());
+            Map<String, GroupConfig> changed = new TreeMap<>();
             for (GroupConfig group : wanted) {
-                GroupConfig before = changed.get(group.name());
+                GroupConfig before = changed.getOrDefault(group.name(), find(group.name()));
                 GroupConfig after = group.following(before == null ? GroupConfig.of(group.name()) : before);
                 if (!after.equals(before)) {
                     changed.put(group.name(), after);
@@ -226,8 +240,7 @@ public final class Groups {
                 approval.accept(changes);
                 store(
                         wanted.size() == 1 ? "group [" + wanted.get(0).name() + "]" : wanted.size() + " groups",
-                        changed,
-                        table.forbidden());
+                        new GroupState.Delta(changed, Map.of(), List.of()));
             }
         }
         return changes;
@@ -257,11 +270,12 @@ public final class Groups {
      */
     public @Nullable GroupConfig delete(String group) {
         synchronized (writing) {
-            Map<String, GroupConfig> groups = new TreeMap<>(table.groups());
-            Map<String, Map<String, Integer>> forbidden = new TreeMap<>(table.forbidden());
-            GroupConfig before = groups.remove(group);
-            if (forbidden.remove(group) != null || before != null) {
-                store("group [" + Quoted.bounded(group) + "]", groups, forbidden);
+            GroupConfig before = find(group);
+            // A slave may have created the group for a heartbeat.
+            if (before != null || changeLog != null || table().forbidden().containsKey(group)) {
+                store(
+                        "group [" + Quoted.bounded(group) + "]",
+                        new GroupState.Delta(Map.of(), Map.of(), List.of(group)));
             }
             return before;
         }
@@ -278,14 +292,13 @@ public final class Groups {
             if (mayRead(group, topic) == readable) {
                 return false;
             }
-            Map<String, Integer> topics = new TreeMap<>(table.forbidden().getOrDefault(group, Map.of()));
+            Map<String, Integer> topics = new TreeMap<>(table().forbidden().getOrDefault(group, Map.of()));
             int bits = topics.getOrDefault(topic, 0) ^ Permission.READ;
             topics.put(topic, bits);
             topics.values().removeIf(none -> none == 0);
-            Map<String, Map<String, Integer>> forbidden = new TreeMap<>(table.forbidden());
-            forbidden.put(group, topics);
-            forbidden.values().removeIf(Map::isEmpty);
-            store("group [" + Quoted.bounded(group) + "]", table.groups(), forbidden);
+            store(
+                    "group [" + Quoted.bounded(group) + "]",
+                    new GroupState.Delta(Map.of(), Map.of(group, topics), List.of()));
             return true;
         }
     }
@@ -298,22 +311,22 @@ public final class Groups {
     public void forgetTopic(String topic) {
         synchronized (writing) {
             Map<String, Map<String, Integer>> forbidden = new TreeMap<>();
-            table.forbidden().forEach((group, topics) -> {
-                Map<String, Integer> rest = new TreeMap<>(topics);
-                rest.remove(topic);
-                if (!rest.isEmpty()) {
+            table().forbidden().forEach((group, topics) -> {
+                if (topics.containsKey(topic)) {
+                    Map<String, Integer> rest = new TreeMap<>(topics);
+                    rest.remove(topic);
                     forbidden.put(group, rest);
                 }
             });
-            if (!forbidden.equals(table.forbidden())) {
-                store("groups", table.groups(), forbidden);
+            if (!forbidden.isEmpty()) {
+                store("groups", new GroupState.Delta(Map.of(), forbidden, List.of()));
             }
         }
     }
 
     /** Whether a group may read a topic. */
     public boolean mayRead(String group, String topic) {
-        Map<String, Integer> forbidden = table.forbidden().get(group);
+        Map<String, Integer> forbidden = table().forbidden().get(group);
         Integer bits = forbidden == null ? null : forbidden.get(topic);
         return bits == null || (bits & Permission.READ) == 0;
     }
@@ -328,20 +341,16 @@ public final class Groups {
         return legal ? null : "group [" + Quoted.bounded(group) + "] may only have the characters a-z A-Z 0-9 % | _ -";
     }
 
-    private void store(String what, Map<String, GroupConfig> groups, Map<String, Map<String, Integer>> forbidden) {
-        quota.check(what, "groups", byName.keySet(), groups.keySet());
-        TableFile.change(what, "groups", table.groups().size(), groups.size(), () -> write(groups, forbidden));
+    private void store(String what, GroupState.Delta delta) {
+        ChangeLog log = changeLog;
+        store(what, delta, log == null ? () -> state.writeThrough(delta) : () -> log.commit(delta.encode()));
     }
 
-    private void write(Map<String, GroupConfig> groups, Map<String, Map<String, Integer>> forbidden)
-            throws IOException {
-        GroupTable changed = new GroupTable(table.dataVersion().next(clock.wallMillis()), groups, forbidden);
-        file.write(changed.encode());
-        publish(changed);
-    }
-
-    private void publish(GroupTable next) {
-        table = next;
-        byName = new HashMap<>(next.groups());
+    private void store(String what, GroupState.Delta delta, TableFile.Writing writing) {
+        List<String> added =
+                delta.groups().keySet().stream().filter(name -> !contains(name)).toList();
+        int size = all().size();
+        quota.check(what, "groups", size, state.weight(), added);
+        TableFile.change(what, "groups", size, size + added.size(), writing);
     }
 }

@@ -2,6 +2,9 @@ package io.pharos.broker.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.role.internal.Role;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
@@ -14,12 +17,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>An offset is that of the next message to consume. Commits outlive this process once {@link #note} has seen them, and a
  * loss of power after the next {@link #persist}; the messages of those that are lost are consumed again. Resets, copies and
  * deletions are on disk when their methods return. A group has no offset only where it never committed one: files that
- * cannot be read keep the table from opening.
+ * cannot be read keep the table from opening. In a broker, changes are commit log records and the file is a snapshot
+ * ({@link #logTo}).
  *
  * <p>Thread-safe. Look-ups and commits wait for the disk only where nobody has used the queue since the start; what writes
  * excludes each other.
@@ -50,6 +56,8 @@ public final class Offsets {
 
     /** What the journal does not have yet. Entered after the change, taken out before it is collected. */
     private final Set<GroupTopic> unnoted = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable OffsetState state;
 
     private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table) {
         this.file = file;
@@ -86,6 +94,24 @@ public final class Offsets {
                 offsets.table.size(),
                 noted);
         return offsets;
+    }
+
+    /** Stores changes as records of a state log from now on. */
+    public void logTo(StateLog log, Role role) {
+        OffsetState component = new OffsetState(this, table, log);
+        log.register(component);
+        role.register(component);
+        state = component;
+    }
+
+    /** The offsets as a slave holds them. Needs {@link #logTo}. */
+    public ReplicatedOffsets replicated() {
+        return Objects.requireNonNull(state, "state");
+    }
+
+    /** The table has changed through a record. */
+    void applied() {
+        changed = true;
     }
 
     private void take(ConsumerOffsets loaded) {
@@ -337,21 +363,26 @@ public final class Offsets {
      * @throws UncheckedIOException when it could not be stored, which {@link #persist} will try again
      */
     public void deleteTopic(String topic) {
-        delete(() -> table.removeTopic(topic));
+        delete(() -> table.removeTopic(topic), OffsetState.DELETE_TOPIC, topic);
     }
 
     /** Forgets a group, in all topics; as {@link #deleteTopic}. */
     public void deleteGroup(String group) {
-        delete(() -> table.removeGroup(group));
+        delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
     }
 
-    private void delete(BooleanSupplier removal) {
+    private void delete(BooleanSupplier removal, int kind, String name) {
         synchronized (writing) {
             if (removal.getAsBoolean()) {
                 changed = true;
             }
             // Also when nothing is left of it here: whoever deletes it again does so because the disk did not take it.
-            persist();
+            OffsetState logged = state;
+            if (logged == null) {
+                persist();
+            } else {
+                logged.commitDeletion(kind, name);
+            }
         }
     }
 
@@ -367,13 +398,12 @@ public final class Offsets {
      * @throws UncheckedIOException when it could not be stored; the next call tries again. Names file and reason
      */
     public void persist() {
-        table.forgetOld();
-        settleUsed();
-        if (!changed) {
-            return;
-        }
-        table.count();
+        maintain();
         synchronized (writing) {
+            if (!changed) {
+                return;
+            }
+            table.count();
             changed = false;
             try {
                 file.write(table.collect(file.nextVersion()));
@@ -385,6 +415,12 @@ public final class Offsets {
                 throw failure;
             }
         }
+    }
+
+    /** Forgets long deleted topics, and checks loaded offsets against the queues that are in use. */
+    public void maintain() {
+        table.forgetOld();
+        settleUsed();
     }
 
     /** The next start would take the messages that have come since this one for those that were lost. */
@@ -408,7 +444,8 @@ public final class Offsets {
         synchronized (writing) {
             List<GroupTopic> keys = List.copyOf(unnoted);
             keys.forEach(unnoted::remove);
-            if (!file.append(table.collect(keys, DataVersion.NONE))) {
+            OffsetState logged = state;
+            if (!(logged == null ? file.append(table.collect(keys, DataVersion.NONE)) : logged.offer(keys))) {
                 unnoted.addAll(keys);
             }
         }
@@ -417,7 +454,9 @@ public final class Offsets {
     /** Writes the table with changes in it, and makes them in memory when they are on disk. */
     private void store(String what, Map<GroupTopic, SortedMap<Integer, Long>> changes, Taking taking) {
         synchronized (writing) {
-            ConsumerOffsets now = table.collect(file.nextVersion());
+            OffsetState logged = state;
+            ConsumerOffsets now =
+                    logged == null ? table.collect(file.nextVersion()) : table.collect(List.of(), DataVersion.NONE);
             SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>(now.offsets());
             SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>(now.resets());
             changes.forEach((key, queues) -> {
@@ -433,7 +472,14 @@ public final class Offsets {
             });
             resets.values().removeIf(Map::isEmpty);
             try {
-                file.write(new ConsumerOffsets(now.dataVersion(), offsets, resets));
+                ConsumerOffsets next = new ConsumerOffsets(now.dataVersion(), offsets, resets);
+                if (logged == null) {
+                    file.write(next);
+                } else {
+                    // If the record is confirmed only after a refusal, a later one must take it back on the slaves.
+                    logged.commit(next, () -> unnoted.addAll(changes.keySet()));
+                    changed = true;
+                }
             } catch (IOException failure) {
                 LOG.error("offsets not stored what=[{}]", what, failure);
                 throw new RequestFailed(
@@ -449,7 +495,10 @@ public final class Offsets {
         if (!changed) {
             changed = true;
         }
-        unnoted.add(key);
+        OffsetState logged = state;
+        if (logged == null || !logged.committedOnSlave(key)) {
+            unnoted.add(key);
+        }
     }
 
     private long checkedEnd(String what, GroupTopic key, int queueId, long offset) {

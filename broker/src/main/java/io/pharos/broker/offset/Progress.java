@@ -251,6 +251,25 @@ final class Progress {
         offsets.forEach((queueId, offset) -> enter(queueId).offset = offset);
     }
 
+    /**
+     * Adopts the master's state.
+     *
+     * @param keepHigher whether higher offsets stay, because consumers committed them on this slave
+     */
+    synchronized void follow(Map<Integer, Long> offsets, Map<Integer, Long> resets, boolean keepHigher) {
+        if (keepHigher) {
+            offsets.forEach((queueId, offset) -> enter(queueId).offset = Math.max(enter(queueId).offset, offset));
+        } else {
+            replace(offsets);
+        }
+        reset(resets);
+    }
+
+    /** A slave fetches what it has lost, so its offsets need no check against its queues. */
+    synchronized void trust() {
+        queues.forEach(queue -> queue.doubted = false);
+    }
+
     /** Marks all offsets as loaded from an earlier run. */
     synchronized void doubt() {
         queues.forEach(queue -> queue.doubted = queue.offset != NONE);

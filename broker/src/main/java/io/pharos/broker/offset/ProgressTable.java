@@ -128,6 +128,10 @@ final class ProgressTable {
         return remove(key -> key.group().equals(group), (key, progress) -> {});
     }
 
+    void clear() {
+        remove(key -> true, (key, progress) -> {});
+    }
+
     private boolean remove(Predicate<GroupTopic> doomed, BiConsumer<GroupTopic, Progress> beforeRemoval) {
         List<GroupTopic> gone = table.keySet().stream().filter(doomed).toList();
         for (GroupTopic key : gone) {

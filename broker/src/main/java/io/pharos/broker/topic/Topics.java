@@ -2,6 +2,8 @@ package io.pharos.broker.topic;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.AttributeChanges;
@@ -9,7 +11,6 @@ import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
@@ -18,22 +19,22 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of the broker. What changes is on the disk before a method returns; readers take one reference to an
- * immutable table. Thread-safe.
+ * The topics of the broker. A change is durable before its method returns. In a broker it is a commit log record and the
+ * file is a snapshot ({@link #logTo}); otherwise the file is written. Thread-safe.
  *
  * <p>The file is the original's {@code topics.json}: a broker of either kind reads what the other wrote, and members that
  * only a newer one understands are kept for it.
@@ -54,7 +55,6 @@ public final class Topics {
             "queue.type", Set.of("SimpleCQ"));
 
     private final TopicSettings settings;
-    private final TableFile file;
     private final TableQuota quota;
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
@@ -64,21 +64,15 @@ public final class Topics {
     private final Map<String, Long> readOnlySince = new ConcurrentHashMap<>();
 
     private volatile boolean autoCreate;
-    private volatile State state = State.of(new TopicTable(DataVersion.NONE, new TreeMap<>(), new TreeMap<>()));
+    private volatile @Nullable ChangeLog changeLog;
+    private final TopicState state;
 
     private Topics(TopicSettings settings, TableFile file, Clock clock, TableQuota quota) {
         this.quota = quota;
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
-        this.file = file;
+        state = new TopicState(file, clock, this::addSystemTopics, this::changed);
         this.clock = clock;
-    }
-
-    /** The table, and the same topics where each message finds them fast. */
-    private record State(TopicTable table, Map<String, TopicConfig> byName) {
-        static State of(TopicTable table) {
-            return new State(table, new HashMap<>(table.topics()));
-        }
     }
 
     /**
@@ -106,27 +100,46 @@ public final class Topics {
         Optional<byte[]> content = file.load("to begin without topics");
         Topics topics = new Topics(settings, file, clock, quota);
         if (content.isPresent()) {
-            topics.state = State.of(TopicTable.decode(ByteBuffer.wrap(content.get())));
+            topics.state.load(TopicTable.decode(ByteBuffer.wrap(content.get())));
         }
         topics.addSystemTopics();
         return topics;
     }
 
+    /**
+     * Stores changes as records of a state log from now on.
+     *
+     * @param deleted is called with the name and the record's offset when a deletion is applied
+     */
+    public void logTo(StateLog log, ObjLongConsumer<String> deleted) {
+        state.onDeletion(deleted);
+        log.register(state);
+        changeLog = log.changesOf(state);
+    }
+
+    /** Replaces the table with that of an Apache RocketMQ master. */
+    public void adopt(TopicTable table) throws IOException {
+        state.replace(table);
+    }
+
+    /** System topics follow each replica's own settings, so they are not replicated. */
     private void addSystemTopics() throws IOException {
-        synchronized (writing) {
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
-            for (TopicConfig topic : SystemTopics.of(settings)) {
-                // The settings may have been others when the table was written.
-                TopicConfig known =
-                        SystemTopics.isConfigured(topic.name(), settings) ? null : changed.get(topic.name());
-                boolean fits = known != null && known.writeQueues() >= topic.writeQueues();
-                changed.put(topic.name(), fits ? known : topic);
-            }
-            // What an earlier run had it for must not go on working, or begin to work again.
-            changed.computeIfPresent(SystemTopics.TEMPLATE, (name, template) -> inherited(template, autoCreate));
-            if (!changed.equals(state.table.topics())) {
-                write(changed);
-            }
+        Map<String, TopicConfig> changed = new TreeMap<>();
+        TopicConfig template = find(SystemTopics.TEMPLATE);
+        if (template != null) {
+            changed.put(SystemTopics.TEMPLATE, template);
+        }
+        for (TopicConfig topic : SystemTopics.of(settings)) {
+            // The settings may have been others when the table was written.
+            TopicConfig known = SystemTopics.isConfigured(topic.name(), settings) ? null : find(topic.name());
+            boolean fits = known != null && known.writeQueues() >= topic.writeQueues();
+            changed.put(topic.name(), fits ? known : topic);
+        }
+        // What an earlier run had it for must not go on working, or begin to work again.
+        changed.computeIfPresent(SystemTopics.TEMPLATE, (name, topic) -> inherited(topic, autoCreate));
+        changed.values().removeIf(topic -> topic.equals(find(topic.name())));
+        if (!changed.isEmpty()) {
+            state.writeThrough(changed, List.of());
         }
     }
 
@@ -145,12 +158,10 @@ public final class Topics {
                 autoCreate = on;
                 return;
             }
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
-            changed.put(SystemTopics.TEMPLATE, inherited(template, on));
-            store("topic[" + SystemTopics.TEMPLATE + "]", changed);
+            Map<String, TopicConfig> changed = Map.of(SystemTopics.TEMPLATE, inherited(template, on));
+            store("topic[" + SystemTopics.TEMPLATE + "]", changed, () -> state.writeThrough(changed, List.of()));
             autoCreate = on;
         }
-        tell(List.of(SystemTopics.TEMPLATE));
     }
 
     private static TopicConfig inherited(TopicConfig topic, boolean inherits) {
@@ -165,7 +176,7 @@ public final class Topics {
 
     /** A topic; null when there is none of that name. */
     public @Nullable TopicConfig find(String topic) {
-        return state.byName.get(topic);
+        return state.find(topic);
     }
 
     /** How many queues of a topic take new messages, 1 or more; 0 when there is no such topic. */
@@ -182,12 +193,12 @@ public final class Topics {
 
     /** All topics by name; unmodifiable. */
     public Map<String, TopicConfig> all() {
-        return state.table.topics();
+        return state.table().topics();
     }
 
     /** The whole table, as one immutable value; its version grows with each change. */
     public TopicTable table() {
-        return state.table;
+        return state.table();
     }
 
     /** Names of the broker's own topics. */
@@ -251,7 +262,10 @@ public final class Topics {
 
     /** The topic of a group's retries or dead letters; created when it is not there, also where creation is off. */
     public TopicConfig createForRetry(String topic, int queues) {
-        return create(topic, () -> forRetries(topic, queues));
+        if (find(topic) == null) {
+            createForRetries(Map.of(topic, queues));
+        }
+        return Objects.requireNonNullElseGet(find(topic), () -> forRetries(topic, queues));
     }
 
     /**
@@ -261,19 +275,27 @@ public final class Topics {
      * @throws RequestFailed 1 when they could not be stored; nothing has changed then
      */
     public void createForRetries(Map<String, Integer> queues) {
-        List<String> created = new ArrayList<>();
         synchronized (writing) {
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
+            Map<String, TopicConfig> created = new TreeMap<>();
             queues.forEach((topic, count) -> {
-                if (changed.putIfAbsent(topic, forRetries(topic, count)) == null) {
-                    created.add(topic);
+                if (find(topic) == null) {
+                    created.put(topic, forRetries(topic, count));
                 }
             });
-            if (!created.isEmpty()) {
-                store(created.size() + " topics for retries", changed);
+            ChangeLog log = changeLog;
+            String what = created.size() + " topics for retries";
+            if (created.isEmpty()) {
+                return;
+            } else if (log == null || log.isWritable()) {
+                store(what, created);
+            } else {
+                // Consumers send heartbeats to slaves too, and may reach one before the master.
+                store(what, created, () -> {
+                    state.change(created, List.of());
+                    log.changedLocally();
+                });
             }
         }
-        tell(created);
     }
 
     /** What a file says of a group was not checked; a topic of too many queues keeps name servers from taking any. */
@@ -297,11 +319,8 @@ public final class Topics {
             if (meanwhile != null) {
                 return meanwhile;
             }
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
-            changed.put(topic, created);
-            store("topic[" + Quoted.bounded(topic) + "]", changed);
+            store("topic[" + Quoted.bounded(topic) + "]", Map.of(topic, created));
         }
-        tell(List.of(topic));
         return created;
     }
 
@@ -335,9 +354,9 @@ public final class Topics {
         wanted.forEach(this::check);
         List<Change> changes = new ArrayList<>();
         synchronized (writing) {
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
+            Map<String, TopicConfig> changed = new TreeMap<>();
             for (TopicConfig topic : wanted) {
-                TopicConfig before = changed.get(topic.name());
+                TopicConfig before = changed.getOrDefault(topic.name(), find(topic.name()));
                 TopicConfig after = topic.withAttributes(AttributeChanges.apply(
                         "topic[" + topic.name() + "]",
                         before == null ? Map.of() : before.attributes(),
@@ -355,7 +374,6 @@ public final class Topics {
             wanted.forEach(this::startGraceIfLosingWrite);
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
-        tell(wanted.stream().map(TopicConfig::name).distinct().toList());
         return changes;
     }
 
@@ -374,20 +392,19 @@ public final class Topics {
      * @throws RequestFailed 1 when that could not be stored; nothing has changed then
      */
     public void order(Set<String> names) {
-        List<String> marked = new ArrayList<>();
         synchronized (writing) {
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
+            Map<String, TopicConfig> marked = new TreeMap<>();
             for (String name : names) {
-                if (isUnordered(name)) {
-                    changed.computeIfPresent(name, (same, topic) -> topic.withOrder(true));
-                    marked.add(name);
+                TopicConfig topic = find(name);
+                if (topic != null && !topic.order()) {
+                    marked.put(name, topic.withOrder(true));
                 }
             }
-            if (!marked.isEmpty()) {
-                store("order of topics " + Quoted.bounded(marked.toString()), changed);
+            ChangeLog log = changeLog;
+            if (!marked.isEmpty() && (log == null || log.isWritable())) {
+                store("order of topics " + Quoted.bounded(marked.keySet().toString()), marked);
             }
         }
-        tell(marked);
     }
 
     /** Whether there is a topic of that name that is not marked as ordered. */
@@ -429,35 +446,41 @@ public final class Topics {
      * @throws RequestFailed 1 when that could not be stored; it is still there then
      */
     public @Nullable TopicConfig delete(String topic) {
-        TopicConfig before;
         synchronized (writing) {
-            SortedMap<String, TopicConfig> changed = new TreeMap<>(state.table.topics());
-            before = changed.remove(topic);
-            if (before == null) {
-                return null;
+            TopicConfig before = find(topic);
+            // Slaves must also delete the queues of a topic that is no longer in the table.
+            if (before != null || changeLog != null) {
+                store("topic[" + Quoted.bounded(topic) + "]", Map.of(), () -> write(Map.of(), List.of(topic)));
             }
-            store("topic[" + Quoted.bounded(topic) + "]", changed);
+            return before;
         }
-        tell(List.of(topic));
-        return before;
     }
 
-    private void tell(List<String> names) {
-        names.forEach(name -> listeners.forEach(listener -> listener.accept(name)));
+    private void changed(String topic) {
+        if (find(topic) == null) {
+            readOnlySince.remove(topic);
+        }
+        listeners.forEach(listener -> listener.accept(topic));
     }
 
-    private void store(String what, SortedMap<String, TopicConfig> topics) {
-        quota.check(what, "topics", state.byName.keySet(), topics.keySet());
-        TableFile.change(what, "topics", state.byName.size(), topics.size(), () -> write(topics));
+    private void store(String what, Map<String, TopicConfig> changed) {
+        store(what, changed, () -> write(changed, List.of()));
     }
 
-    private void write(SortedMap<String, TopicConfig> topics) throws IOException {
-        TopicTable old = state.table;
-        SortedMap<String, SortedMap<String, String>> others = new TreeMap<>(old.others());
-        others.keySet().retainAll(topics.keySet());
-        TopicTable changed = new TopicTable(old.dataVersion().next(clock.wallMillis()), topics, others);
-        file.write(changed.encode());
-        state = State.of(changed);
-        readOnlySince.keySet().retainAll(topics.keySet());
+    private void store(String what, Map<String, TopicConfig> changed, TableFile.Writing writing) {
+        List<String> added =
+                changed.keySet().stream().filter(name -> find(name) == null).toList();
+        int size = all().size();
+        quota.check(what, "topics", size, state.weight(), added);
+        TableFile.change(what, "topics", size, size + added.size(), writing);
+    }
+
+    private void write(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {
+        ChangeLog log = changeLog;
+        if (log == null) {
+            state.writeThrough(changed, deleted);
+        } else {
+            log.commit(TopicState.record(changed, deleted));
+        }
     }
 }

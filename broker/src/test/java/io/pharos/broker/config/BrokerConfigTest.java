@@ -68,12 +68,14 @@ class BrokerConfigTest {
                         enableDLegerCommitLog=false
                         enableLmq=false
                         enableMultiDispatch=false
+                        enablePropertyFilter=true
                         enableShutdownGracefully=false
                         enableSingleTopicRegister=false
                         eventLoopThreads=0
                         fetchNameSrvAddrByDnsLookup=false
                         fetchNamesrvAddrByAddressServer=false
                         fileReservedTime=72
+                        filterSupportRetry=false
                         flushCommitLogLeastPages=4
                         flushCommitLogThoroughInterval=10000
                         flushConsumerOffsetInterval=5000

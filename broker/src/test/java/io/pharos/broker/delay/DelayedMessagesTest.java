@@ -3,7 +3,6 @@ package io.pharos.broker.delay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.base.Scheduler;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.message.DelayLevels;
@@ -31,9 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -259,63 +255,16 @@ class DelayedMessagesTest {
         assertThat(bodies("T", 1)).containsExactly("one");
     }
 
-    /** Keeps what it is to run, for the test to run it. */
-    private static final class Looks implements Scheduler {
-        private final BlockingQueue<Look> waiting = new LinkedBlockingQueue<>();
-
-        record Look(Duration delay, Runnable task) {}
-
-        @Override
-        public Cancellation schedule(Duration delay, Runnable task) {
-            waiting.add(new Look(delay, task));
-            return () -> {};
-        }
-
-        @Override
-        public Cancellation every(Duration period, Runnable task) {
-            return () -> {};
-        }
-    }
-
     @Test
-    void whatArrivesBeforeTheStartPutsOffNothingThatIsDue() throws Exception {
-        Looks looks = new Looks();
-        Path file = folder.resolve("other/delayOffset.json");
-        DelayedMessages other = DelayedMessages.open(store, LEVELS, file, this::queuesOf, clock, looks);
-        other.arrived(DelayLevels.TOPIC, 1, 1);
-
-        other.start();
-
-        assertThat(looks.waiting).extracting(Looks.Look::delay).containsExactly(Duration.ZERO, Duration.ZERO);
-    }
-
-    @Test
-    void whatArrivesWhileALevelIsLookedAtPutsOffNoOther() throws Exception {
-        Looks looks = new Looks();
-        Path file = folder.resolve("other/delayOffset.json");
-        DelayedMessages other = DelayedMessages.open(store, LEVELS, file, this::queuesOf, clock, looks);
-        send("ten", 2);
-        clock.advance(Duration.ofMillis(9_950));
-        other.start();
-        looks.waiting.take().task().run();
-
-        AtomicBoolean ended = new AtomicBoolean();
-        Thread producer = new Thread(() -> {
-            while (!ended.get()) {
-                other.arrived(DelayLevels.TOPIC, 1, 1);
-            }
-        });
-        producer.start();
-        try {
-            for (int i = 0; i < 20_000; i++) {
-                Looks.Look look = looks.waiting.take();
-                assertThat(look.delay()).isLessThanOrEqualTo(Duration.ofMillis(50));
-                look.task().run();
-            }
-        } finally {
-            ended.set(true);
-            producer.join();
+    void laterArrivalsDoNotPostponeAnEarlierMessage() throws Exception {
+        send("first", 2);
+        for (int i = 0; i < 10; i++) {
+            assertThat(bodies("T", 3)).isEmpty();
+            send("later", 2);
+            scheduler.advance(Duration.ofSeconds(1));
         }
+
+        assertThat(bodies("T", 3)).containsExactly("first", "later");
     }
 
     private int queuesOf(String topic) {

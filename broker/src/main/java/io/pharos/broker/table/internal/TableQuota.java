@@ -2,10 +2,10 @@ package io.pharos.broker.table.internal;
 
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import java.util.Set;
+import java.util.Collection;
 
 /**
- * Bounds the topic or group table by the heap. Each change encodes the whole table, so a long name counts as several
+ * Bounds the topic or group table by the heap. A snapshot encodes the whole table, so a long name counts as several
  * entries.
  */
 public final class TableQuota {
@@ -19,22 +19,25 @@ public final class TableQuota {
         this.maxEntries = maxEntries;
     }
 
+    /** How many entries a name counts as. */
+    public static long weight(String name) {
+        return 1L + (name.length() - 1) / CHARS_PER_ENTRY;
+    }
+
     /**
      * Refuses growth past the limit. A table that was loaded with more entries can still change and shrink.
      *
      * @param what is being created
      * @param things what the table holds, in the plural
+     * @param weight the sum of {@link #weight} over the table
      * @throws RequestFailed 1 with the limit and the remedy
      */
-    public void check(String what, String things, Set<String> before, Set<String> after) {
-        if (after.size() > before.size()
-                && after.stream()
-                                .mapToLong(name -> 1 + (name.length() - 1) / CHARS_PER_ENTRY)
-                                .sum()
-                        > maxEntries) {
+    public void check(String what, String things, int size, long weight, Collection<String> added) {
+        if (!added.isEmpty()
+                && weight + added.stream().mapToLong(TableQuota::weight).sum() > maxEntries) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    what + " not created: this broker has " + before.size() + " " + things + " and its heap allows "
+                    what + " not created: this broker has " + size + " " + things + " and its heap allows "
                             + maxEntries + " (a name counts once for each " + CHARS_PER_ENTRY
                             + " characters); delete unused ones, or raise PHAROS_HEAP of the broker and its name servers");
         }

@@ -1,0 +1,142 @@
+package io.pharos.broker.schedule.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.remoting.LogLimiter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a master's {@link ScheduledWork} on one thread: delays, timers, transaction checks and pop redelivery. A work's
+ * next step waits until the records of its last step are applied, so its progress is state that the log determines.
+ * Thread-safe.
+ */
+public final class WorkLoop implements MasterService {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkLoop.class);
+    private static final long RETRY_MILLIS = 100;
+
+    /** Bounds the lateness after the wall clock jumps forward. */
+    private static final long MAX_SLEEP_MILLIS = 1_000;
+
+    private final Scheduler thread;
+    private final Clock clock;
+    private final Supplier<CompletableFuture<Void>> applied;
+    private final LogLimiter noise;
+    private final List<Handle> handles = new CopyOnWriteArrayList<>();
+    private final Object stepping = new Object();
+    private volatile boolean running;
+
+    /**
+     * Creates a stopped loop.
+     *
+     * @param applied completes once all records that are in the log have been applied
+     */
+    public WorkLoop(Scheduler thread, Clock clock, Supplier<CompletableFuture<Void>> applied) {
+        this.thread = thread;
+        this.clock = clock;
+        this.applied = applied;
+        noise = new LogLimiter(clock, "scheduled work that failed", Duration.ofSeconds(10), 20);
+    }
+
+    /** Adds work. Its first step runs when the loop starts. */
+    public Handle add(String name, ScheduledWork work) {
+        Handle handle = new Handle(name, work);
+        handles.add(handle);
+        handle.wakeAt(0);
+        return handle;
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        handles.forEach(handle -> handle.wakeAt(0));
+    }
+
+    @Override
+    public void stop() {
+        synchronized (stepping) {
+            running = false;
+        }
+    }
+
+    /** One work's place in the loop. */
+    public final class Handle {
+        private final String name;
+        private final ScheduledWork work;
+
+        // Guarded by this.
+        private long dueMillis = ScheduledWork.IDLE;
+        private boolean busy;
+        private Scheduler.@Nullable Cancellation timer;
+
+        private Handle(String name, ScheduledWork work) {
+            this.name = name;
+            this.work = work;
+        }
+
+        /** Runs a step at a wall clock time or earlier. Does not block. */
+        public synchronized void wakeAt(long millis) {
+            if (running && millis < dueMillis) {
+                dueMillis = millis;
+                schedule();
+            }
+        }
+
+        private void schedule() {
+            if (busy || dueMillis == ScheduledWork.IDLE) {
+                return;
+            }
+            if (timer != null) {
+                timer.cancel();
+            }
+            long now = clock.wallMillis();
+            long delay = Math.min(MAX_SLEEP_MILLIS, Math.max(now, dueMillis) - now);
+            try {
+                timer = thread.schedule(Duration.ofMillis(delay), this::run);
+            } catch (RejectedExecutionException stopped) {
+                timer = null;
+            }
+        }
+
+        private void run() {
+            synchronized (this) {
+                if (busy) {
+                    return;
+                }
+                busy = true;
+                dueMillis = ScheduledWork.IDLE;
+            }
+            long next = step();
+            var unused = applied.get().whenComplete((done, failure) -> finish(next));
+        }
+
+        private long step() {
+            synchronized (stepping) {
+                long now = clock.wallMillis();
+                try {
+                    return running ? work.step(now) : ScheduledWork.IDLE;
+                } catch (IOException | RuntimeException | Error failure) {
+                    if (noise.allows()) {
+                        LOG.warn("scheduled work is delayed work=[{}] reason=[{}]", name, failure.toString());
+                    }
+                    return now + RETRY_MILLIS;
+                }
+            }
+        }
+
+        private synchronized void finish(long next) {
+            busy = false;
+            dueMillis = Math.min(dueMillis, next);
+            schedule();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.pharos.broker.state.internal;
+
+import io.pharos.protocol.message.MessageRecord;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands records to the components whose snapshots do not cover them. Callers synchronize on this object. */
+final class Components {
+    private static final Logger LOG = LoggerFactory.getLogger(Components.class);
+
+    private final List<Slot> slots = new CopyOnWriteArrayList<>();
+
+    static final class Slot {
+        final StateComponent component;
+
+        /** The restored state covers the records before this offset. */
+        long from;
+
+        /** Whether the state differs from its snapshot. */
+        volatile boolean dirty;
+
+        Slot(StateComponent component) {
+            this.component = component;
+        }
+    }
+
+    void add(StateComponent component) {
+        slots.add(new Slot(component));
+    }
+
+    List<Slot> all() {
+        return slots;
+    }
+
+    /** A record that a component rejects is logged and skipped, so that it blocks no later one. */
+    void dispatch(MessageRecord record) {
+        long offset = record.physicalOffset();
+        String topic = record.topic();
+        if (StateRecord.is(record, topic)) {
+            apply(record, offset);
+            return;
+        }
+        for (Slot slot : slots) {
+            try {
+                if (offset >= slot.from && slot.component.observe(record, topic)) {
+                    slot.dirty = true;
+                }
+            } catch (RuntimeException failure) {
+                LOG.error("record skipped component=[{}] offset=[{}]", slot.component.name(), offset, failure);
+            }
+        }
+    }
+
+    private void apply(MessageRecord record, long offset) {
+        try {
+            StateRecord state = StateRecord.decode(record);
+            for (Slot slot : slots) {
+                if (offset >= slot.from && slot.component.name().equals(state.component())) {
+                    slot.dirty = true;
+                    slot.component.apply(state.change(), offset);
+                }
+            }
+        } catch (RuntimeException failure) {
+            LOG.error("state record skipped offset=[{}]", offset, failure);
+        }
+    }
+
+    void topicDeleted(String topic, long offset) {
+        for (Slot slot : slots) {
+            if (offset >= slot.from && slot.component.topicDeleted(topic, offset)) {
+                slot.dirty = true;
+            }
+        }
+    }
+
+    /** Moves components that start after an offset back to it; false if there is none. */
+    boolean rewind(long offset) {
+        boolean moved = false;
+        for (Slot slot : slots) {
+            if (slot.from > offset) {
+                slot.from = offset;
+                slot.dirty = true;
+                moved = true;
+            }
+        }
+        return moved;
+    }
+}

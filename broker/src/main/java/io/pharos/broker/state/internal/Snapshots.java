@@ -1,0 +1,219 @@
+package io.pharos.broker.state.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.base.GenerationalFile;
+import io.pharos.broker.state.internal.Components.Slot;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The components' snapshots. Each has a checksummed file with its log offset (8 bytes) and its state. The file {@code
+ * checkpoint} holds the offset up to which no component has changed since its file was written. Thread-safe.
+ */
+public final class Snapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+    private static final String CHECKPOINT = "checkpoint";
+    private static final int GENERATIONS = 2;
+
+    /** Snapshots take at most one part in this many of the time. */
+    private static final int DUTY_CYCLE = 20;
+
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+    private final Components components;
+    private final ReplicaLog log;
+    private final Path directory;
+    private final FileOps ops;
+    private final Clock clock;
+    private final CatchUp catchUp;
+    private final Map<String, GenerationalFile> files = new HashMap<>();
+    private volatile long replayFrom;
+    private volatile boolean urgent;
+    private boolean missing;
+    private long lastNanos;
+    private long pauseNanos;
+
+    @FunctionalInterface
+    interface CatchUp {
+        long run() throws IOException;
+    }
+
+    Snapshots(Components components, ReplicaLog log, Path directory, FileOps ops, Clock clock, CatchUp catchUp) {
+        this.components = components;
+        this.log = log;
+        this.directory = directory;
+        this.ops = ops;
+        this.clock = clock;
+        this.catchUp = catchUp;
+        lastNanos = clock.monotonicNanos();
+    }
+
+    /** The offset from which a restart would replay the log. */
+    long replayFrom() {
+        return replayFrom;
+    }
+
+    /** Restores each component, and returns the offset to replay from. */
+    long restore() throws IOException {
+        byte[] checkpoint = load(CHECKPOINT).content().orElse(null);
+        long unchangedTo = checkpoint == null ? 0 : ByteBuffer.wrap(checkpoint).getLong();
+        long from = log.end();
+        for (Slot slot : components.all()) {
+            String name = slot.component.name();
+            GenerationalFile.Loaded loaded = load(name);
+            if (loaded.isLost()) {
+                throw new IOException("the snapshot " + directory.resolve(name) + " is corrupt; restore it, start with"
+                        + " an empty store as a slave, or delete its files to start without this state");
+            }
+            byte[] content = loaded.content().orElse(null);
+            if (content == null) {
+                slot.from = log.end();
+                slot.dirty = true;
+                missing = true;
+            } else {
+                long offset = ByteBuffer.wrap(content).getLong();
+                // The checkpoint does not describe an older generation.
+                slot.from = loaded.problems().isEmpty() ? Math.max(offset, unchangedTo) : offset;
+            }
+            slot.component.restore(content == null ? null : Arrays.copyOfRange(content, Long.BYTES, content.length));
+            from = Math.min(from, slot.from);
+        }
+        replayFrom = from;
+        return from;
+    }
+
+    private GenerationalFile.Loaded load(String name) throws IOException {
+        GenerationalFile.Loaded loaded = file(name).load();
+        loaded.problems().forEach(problem -> LOG.error("snapshot is corrupt problem=[{}]", problem));
+        return loaded;
+    }
+
+    private GenerationalFile file(String name) {
+        return files.computeIfAbsent(name, key -> GenerationalFile.sealed(directory.resolve(key), GENERATIONS, ops));
+    }
+
+    /** Without a first snapshot, a restart would skip the records of this run. */
+    void writeMissing() throws IOException {
+        if (missing) {
+            write();
+        }
+    }
+
+    /** Marks a component that has changed without a record. */
+    public void touch(StateComponent component) {
+        components.all().stream()
+                .filter(slot -> slot.component.equals(component))
+                .forEach(slot -> slot.dirty = true);
+    }
+
+    /** Asks for snapshots before the period ends. */
+    void writeSoon() {
+        urgent = true;
+    }
+
+    /** Writes the snapshots if they are due. Large state gets a longer period. */
+    public synchronized void writeIfDue(Duration period) {
+        long began = clock.monotonicNanos();
+        if (began - lastNanos < Math.max(pauseNanos, urgent ? 0 : period.toNanos())) {
+            return;
+        }
+        urgent = false;
+        try {
+            write();
+        } catch (IOException | RuntimeException failure) {
+            LOG.error("snapshots not written, the commit log still has the changes reason=[{}]", failure.toString());
+        }
+        lastNanos = clock.monotonicNanos();
+        pauseNanos = Math.min(MAX_PAUSE.toNanos(), (lastNanos - began) * DUTY_CYCLE);
+    }
+
+    /** Writes the snapshots of changed components. Writes nothing on an idle broker. */
+    public synchronized void write() throws IOException {
+        Map<Slot, Captured> captured = new LinkedHashMap<>();
+        long offset;
+        synchronized (components) {
+            offset = catchUp.run();
+            for (Slot slot : components.all()) {
+                if (slot.dirty) {
+                    captured.put(slot, new Captured(Math.max(offset, slot.from), slot.component.snapshot()));
+                }
+            }
+            captured.keySet().forEach(slot -> slot.dirty = false);
+        }
+        if (captured.isEmpty() && offset == replayFrom) {
+            return;
+        }
+        try {
+            // After a power loss, no snapshot may be newer than the log.
+            log.flush();
+            for (Map.Entry<Slot, Captured> entry : captured.entrySet()) {
+                Captured state = entry.getValue();
+                file(entry.getKey().component.name()).write(content(state.offset, state.snapshot.encode()));
+                state.snapshot.stored();
+            }
+            file(CHECKPOINT).write(content(offset, new byte[0]));
+        } catch (IOException | RuntimeException failure) {
+            captured.keySet().forEach(slot -> slot.dirty = true);
+            throw failure;
+        }
+        replayFrom = offset;
+    }
+
+    private record Captured(long offset, StateComponent.Snapshot snapshot) {}
+
+    private static byte[] content(long offset, byte[] state) {
+        return ByteBuffer.allocate(Long.BYTES + state.length)
+                .putLong(offset)
+                .put(state)
+                .array();
+    }
+
+    /** Writes all state into a directory, for another replica, and returns its log offset. */
+    public synchronized long export(Path target) throws IOException {
+        Map<String, StateComponent.Snapshot> captured = new LinkedHashMap<>();
+        long offset;
+        synchronized (components) {
+            offset = catchUp.run();
+            for (Slot slot : components.all()) {
+                captured.put(slot.component.name(), slot.component.export(target));
+            }
+        }
+        for (Map.Entry<String, StateComponent.Snapshot> entry : captured.entrySet()) {
+            Files.write(target.resolve(entry.getKey()), entry.getValue().encode());
+        }
+        return offset;
+    }
+
+    /** Replaces all state with another replica's {@link #export}. Only records after its offset are applied to it. */
+    public synchronized void install(Path source, long offset) throws IOException {
+        synchronized (components) {
+            for (Slot slot : components.all()) {
+                byte[] state = read(source.resolve(slot.component.name()));
+                if (state == null) {
+                    slot.component.restore(null);
+                } else {
+                    slot.component.install(state, source);
+                }
+                slot.from = offset;
+                slot.dirty = true;
+            }
+        }
+        write();
+    }
+
+    private static byte @Nullable [] read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllBytes(file) : null;
+    }
+}

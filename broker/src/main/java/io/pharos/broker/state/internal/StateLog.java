@@ -1,0 +1,279 @@
+package io.pharos.broker.state.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.base.FileOps;
+import io.pharos.protocol.message.Message;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies confirmed commit log records to the {@link StateComponent}s: on a master, on a slave and after a restart alike.
+ * A master reads back only what was appended through this class, so ordinary sends cost nothing. Thread-safe.
+ */
+public final class StateLog implements StateWriter, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateLog.class);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final MessageStore store;
+    private final ReplicaLog log;
+    private final EventLoop thread = new EventLoop("state");
+    private final AppendedRanges ranges = new AppendedRanges();
+    private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::offset));
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** Also the lock that calls to components hold. */
+    private final Components components = new Components();
+
+    private final Snapshots snapshots;
+    private volatile long applied;
+
+    /** Every record before this offset is read. After it, only the ranges are. */
+    private volatile long readAllTo = Long.MAX_VALUE;
+
+    private volatile boolean hasWaiters;
+    private volatile boolean running;
+
+    private record Waiter(long offset, CompletableFuture<Void> future) {}
+
+    /** Creates a state log whose snapshots are in a directory. */
+    public StateLog(MessageStore store, Path directory, FileOps files, Clock clock) {
+        this.store = store;
+        log = store.log();
+        snapshots = new Snapshots(components, log, directory, files, clock, this::catchUp);
+        log.pin(snapshots::replayFrom);
+    }
+
+    /** Adds a component, before {@link #start}. */
+    public void register(StateComponent component) {
+        components.add(component);
+    }
+
+    /** Restores the snapshots and replays the confirmed records after them. */
+    public void start() throws IOException {
+        synchronized (components) {
+            applied = snapshots.restore();
+            catchUp();
+        }
+        snapshots.writeMissing();
+        running = true;
+        log.onAdvance(this::advanced);
+        signal();
+    }
+
+    /** The broker is about to append as a master. The log must be fenced. */
+    public void lead() throws IOException {
+        readAllTo = log.end();
+        rewind();
+    }
+
+    /** The broker is a slave from now on. The log must be fenced. */
+    public void follow() {
+        readAllTo = Long.MAX_VALUE;
+        ranges.clear();
+        failWaiters("the broker is no longer the master; send the request again");
+    }
+
+    /** Resumes at the log's end if a snapshot or a truncation has left the state after it. */
+    public void rewind() throws IOException {
+        boolean moved;
+        synchronized (components) {
+            moved = components.rewind(log.end()) || applied > log.end();
+            applied = Math.min(applied, log.end());
+        }
+        if (moved) {
+            LOG.warn("broker state is newer than the commit log, resuming at its end offset=[{}]", log.end());
+            snapshots.write();
+        }
+    }
+
+    /** The offset up to which a slave has applied the log. */
+    public long appliedOffset() {
+        return applied;
+    }
+
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
+    /** Tells all components that a topic was deleted. Only for use inside {@link StateComponent#apply}. */
+    public void topicDeleted(String topic, long offset) {
+        components.topicDeleted(topic, offset);
+    }
+
+    /** The records of a component whose callers wait for each change. */
+    public ChangeLog changesOf(StateComponent component) {
+        return new ChangeLog(this, component, store);
+    }
+
+    @Override
+    public CompletableFuture<Appended> commit(StateComponent component, byte[] change) {
+        Message record =
+                StateRecord.of(component.name(), change, store.settings().storeHost());
+        return track(() -> store.appendState(record));
+    }
+
+    @Override
+    public CompletableFuture<Appended> append(Message message, boolean wait) {
+        return track(() -> store.append(message, wait));
+    }
+
+    private CompletableFuture<Appended> track(Supplier<CompletableFuture<Appended>> append) {
+        AppendedRanges.Range range = ranges.open(log::end);
+        CompletableFuture<Appended> stored;
+        try {
+            stored = append.get();
+        } finally {
+            range.closeAt(log.end());
+        }
+        CompletableFuture<Appended> result = new CompletableFuture<>();
+        var unused = stored.whenComplete((appended, failure) -> {
+            if (appended == null) {
+                result.completeExceptionally(failure);
+            } else if (!appended.durable()) {
+                result.completeExceptionally(unavailable("the disk did not flush the record in time; try again"));
+            } else {
+                completeWhenApplied(appended, result);
+            }
+        });
+        return result;
+    }
+
+    private void completeWhenApplied(Appended appended, CompletableFuture<Appended> result) {
+        var unused = appliedTo(appended.endOffset()).whenComplete((done, failure) -> {
+            if (failure == null) {
+                result.complete(appended);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> applied() {
+        return appliedTo(log.end());
+    }
+
+    private CompletableFuture<Void> appliedTo(long offset) {
+        if (applied >= offset) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Waiter waiter = new Waiter(offset, new CompletableFuture<>());
+        synchronized (waiters) {
+            waiters.add(waiter);
+            hasWaiters = true;
+        }
+        signal();
+        return waiter.future;
+    }
+
+    /** Runs on every append. */
+    private void advanced() {
+        if (applied < log.confirmed() && (hasWaiters || applied < readAllTo || !ranges.isEmpty())) {
+            signal();
+        }
+    }
+
+    private void signal() {
+        if (running && !scheduled.getAndSet(true)) {
+            try {
+                thread.execute(this::work);
+            } catch (RejectedExecutionException closed) {
+                scheduled.set(false);
+                failWaiters("the broker is stopping; send to another broker");
+            }
+        }
+    }
+
+    private void work() {
+        scheduled.set(false);
+        try {
+            catchUp();
+        } catch (IOException failure) {
+            LOG.error("commit log read failed, broker state is not up to date offset=[{}]", applied, failure);
+            thread.schedule(RETRY, this::signal);
+        }
+        pollWaiters(applied).forEach(waiter -> waiter.future.complete(null));
+    }
+
+    /** Applies all confirmed records, and returns their end. */
+    private long catchUp() throws IOException {
+        synchronized (components) {
+            long confirmed = log.confirmed();
+            if (applied < Math.min(confirmed, readAllTo)) {
+                read(applied, Math.min(confirmed, readAllTo));
+            }
+            for (long[] range : ranges.take(confirmed)) {
+                read(range[0], range[1]);
+            }
+            applied = Math.max(applied, confirmed);
+            return applied;
+        }
+    }
+
+    private void read(long from, long to) throws IOException {
+        if (to <= applied) {
+            return;
+        }
+        applied = Math.max(applied, from);
+        try {
+            log.scan(applied, to, record -> {
+                components.dispatch(record);
+                applied = record.physicalOffset() + record.size();
+            });
+        } catch (IOException failure) {
+            // The ranges are gone, so the retry reads everything.
+            readAllTo = Math.max(readAllTo, log.end());
+            throw failure;
+        }
+        applied = to;
+    }
+
+    private List<Waiter> pollWaiters(long offset) {
+        List<Waiter> reached = new ArrayList<>();
+        synchronized (waiters) {
+            while (!waiters.isEmpty() && waiters.element().offset <= offset) {
+                reached.add(waiters.remove());
+            }
+            hasWaiters = !waiters.isEmpty();
+        }
+        return reached;
+    }
+
+    private void failWaiters(String reason) {
+        pollWaiters(Long.MAX_VALUE).forEach(waiter -> waiter.future.completeExceptionally(unavailable(reason)));
+    }
+
+    private static StoreRefused unavailable(String reason) {
+        return new StoreRefused(StoreRefused.Reason.UNAVAILABLE, reason);
+    }
+
+    /** Stops applying records, and writes the last snapshots. The store must still be open. */
+    @Override
+    public void close() throws IOException {
+        thread.close();
+        try {
+            if (running) {
+                log.flush();
+                snapshots.write();
+            }
+        } finally {
+            failWaiters("the broker is stopping; send to another broker");
+        }
+    }
+}

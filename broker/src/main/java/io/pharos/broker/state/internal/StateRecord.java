@@ -1,0 +1,42 @@
+package io.pharos.broker.state.internal;
+
+import io.pharos.protocol.message.Host;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageRecord;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A change of broker state as an ordinary message, which Apache RocketMQ's slaves store like any other. The body is one
+ * byte for the length of the component's name, the name, and the component's bytes.
+ */
+record StateRecord(String component, ByteBuffer change) {
+    static final String TOPIC = "rmq_sys_PHAROS_STATE";
+
+    /** In the prepared transaction offset, which no client can set, also through an Apache RocketMQ master. */
+    private static final long MARK = Long.MIN_VALUE;
+
+    static Message of(String component, byte[] change, Host broker) {
+        byte[] name = component.getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer body = ByteBuffer.allocate(1 + name.length + change.length)
+                .put((byte) name.length)
+                .put(name)
+                .put(change)
+                .flip();
+        return new Message(TOPIC, 0, 0, 0, 0, broker, 0, MARK, "", body);
+    }
+
+    static boolean is(MessageRecord record, String topic) {
+        return record.preparedOffset() == MARK && topic.equals(TOPIC);
+    }
+
+    static StateRecord decode(MessageRecord record) {
+        if (!record.bodyIsIntact()) {
+            throw new IllegalArgumentException("the checksum of the state record is wrong");
+        }
+        ByteBuffer body = record.body().slice();
+        byte[] name = new byte[body.get()];
+        body.get(name);
+        return new StateRecord(new String(name, StandardCharsets.US_ASCII), body.slice());
+    }
+}

@@ -1,0 +1,194 @@
+package io.pharos.broker.topic;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.TableChange;
+import io.pharos.broker.table.TableFile;
+import io.pharos.broker.table.internal.TableQuota;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.TopicConfig;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * The topic table and its file. The table is a persistent map, so a change does not copy it. A record holds whole topics,
+ * so replaying records over a newer file gives the same table. Thread-safe.
+ */
+final class TopicState implements StateComponent {
+    private final TableFile file;
+    private final Clock clock;
+    private final TableFile.Writing addSystemTopics;
+    private final Consumer<String> listener;
+    private final Map<String, TopicConfig> byName = new ConcurrentHashMap<>();
+    private final Object fileLock = new Object();
+    private volatile Version current = new Version(DataVersion.NONE, TreePMap.empty(), TreePMap.empty(), 0);
+    private volatile ObjLongConsumer<String> deletions = (topic, offset) -> {};
+    private DataVersion written = DataVersion.NONE;
+
+    private record Version(
+            DataVersion number,
+            TreePMap<String, TopicConfig> topics,
+            TreePMap<String, SortedMap<String, String>> others,
+            long weight) {
+        TopicTable table() {
+            return new TopicTable(number, topics, others);
+        }
+
+        Version with(Map<String, TopicConfig> changed, List<String> deleted, long nowMillis) {
+            long added = changed.keySet().stream()
+                    .filter(name -> !topics.containsKey(name))
+                    .mapToLong(TableQuota::weight)
+                    .sum();
+            long removed = deleted.stream()
+                    .filter(topics::containsKey)
+                    .mapToLong(TableQuota::weight)
+                    .sum();
+            return new Version(
+                    number.next(nowMillis),
+                    topics.plusAll(changed).minusAll(deleted),
+                    others.minusAll(deleted),
+                    weight + added - removed);
+        }
+    }
+
+    TopicState(TableFile file, Clock clock, TableFile.Writing addSystemTopics, Consumer<String> listener) {
+        this.file = file;
+        this.clock = clock;
+        this.addSystemTopics = addSystemTopics;
+        this.listener = listener;
+    }
+
+    static byte[] record(Map<String, TopicConfig> changed, List<String> deleted) {
+        TopicTable topics = new TopicTable(DataVersion.NONE, new TreeMap<>(changed), new TreeMap<>());
+        return TableChange.encode(0, deleted, topics.encode());
+    }
+
+    void onDeletion(ObjLongConsumer<String> deleted) {
+        deletions = deleted;
+    }
+
+    @Nullable
+    TopicConfig find(String topic) {
+        return byName.get(topic);
+    }
+
+    TopicTable table() {
+        return current.table();
+    }
+
+    long weight() {
+        return current.weight;
+    }
+
+    /** Takes the table that the file holds. */
+    void load(TopicTable table) {
+        set(table, table.dataVersion());
+        synchronized (fileLock) {
+            written = table.dataVersion();
+        }
+    }
+
+    private synchronized void set(TopicTable table, DataVersion number) {
+        long weight =
+                table.topics().keySet().stream().mapToLong(TableQuota::weight).sum();
+        current = new Version(number, TreePMap.fromSortedMap(table.topics()), TreePMap.from(table.others()), weight);
+        byName.putAll(table.topics());
+        byName.keySet().retainAll(table.topics().keySet());
+    }
+
+    /** Takes another replica's table. */
+    void replace(TopicTable table) throws IOException {
+        Version before = current;
+        set(table, before.number.next(clock.wallMillis()));
+        addSystemTopics.run();
+        persist();
+        Version after = current;
+        after.topics.forEach((name, topic) -> {
+            if (!topic.equals(before.topics.get(name))) {
+                listener.accept(name);
+            }
+        });
+        before.topics.keySet().stream()
+                .filter(name -> !after.topics.containsKey(name))
+                .forEach(listener);
+    }
+
+    /** Changes the table in memory. */
+    void change(Map<String, TopicConfig> changed, List<String> deleted) {
+        synchronized (this) {
+            current = current.with(changed, deleted, clock.wallMillis());
+            byName.putAll(changed);
+            deleted.forEach(byName::remove);
+        }
+        changed.keySet().forEach(listener);
+        deleted.forEach(listener);
+    }
+
+    /** Changes the file, and then the table. */
+    void writeThrough(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {
+        synchronized (fileLock) {
+            write(current.with(changed, deleted, clock.wallMillis()));
+            change(changed, deleted);
+        }
+    }
+
+    private void persist() throws IOException {
+        synchronized (fileLock) {
+            Version now = current;
+            if (now.number.counter() != written.counter()) {
+                write(now);
+            }
+        }
+    }
+
+    private void write(Version version) throws IOException {
+        file.write(version.table().encode());
+        written = version.number;
+    }
+
+    @Override
+    public String name() {
+        return "topics";
+    }
+
+    @Override
+    public void restore(byte @Nullable [] snapshot) {
+        // The snapshot is topics.json, which was loaded before.
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return () -> {
+            persist();
+            return new byte[0];
+        };
+    }
+
+    @Override
+    public void apply(ByteBuffer record, long offset) {
+        TableChange change = TableChange.decode(record);
+        change(TopicTable.decode(change.document()).topics(), change.names());
+        change.names().forEach(topic -> deletions.accept(topic, offset));
+    }
+
+    @Override
+    public Snapshot export(Path directory) {
+        return table()::encode;
+    }
+
+    @Override
+    public void install(byte[] snapshot, Path directory) throws IOException {
+        replace(TopicTable.decode(ByteBuffer.wrap(snapshot)));
+    }
+}
