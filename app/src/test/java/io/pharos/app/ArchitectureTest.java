@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.pharos.broker.filter.internal.SqlLexer;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -96,7 +97,14 @@ class ArchitectureTest {
 
     @Test
     void staticFieldsAreFinal() {
-        fields().that().areStatic().should().beFinal().check(CLASSES);
+        // ANTLR generates the lexer.
+        fields().that()
+                .areStatic()
+                .and()
+                .areNotDeclaredIn(SqlLexer.class)
+                .should()
+                .beFinal()
+                .check(CLASSES);
     }
 
     @Test

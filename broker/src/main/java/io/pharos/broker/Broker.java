@@ -102,7 +102,7 @@ public final class Broker implements AutoCloseable {
                 config,
                 files,
                 new GroupRules(files.groups(), clients.clients(), clients.locks(), threads.creating(), noise),
-                new Messaging.Service(permission, statistics, clients, clock, threads.reading(), threads.filtering()),
+                new Messaging.Service(permission, statistics, clients, threads),
                 () -> settings.live().maxMessageSize(),
                 noise);
         AccessSetup access = AccessSetup.of(config, BrokerPlanes.ALL, clock, threads.keeping());
@@ -194,6 +194,7 @@ public final class Broker implements AutoCloseable {
         BrokerMetrics shown = new BrokerMetrics(threads.metrics(), config.get(BrokerKeys.BROKER_CLUSTER_NAME), name());
         shown.messages(statistics, files);
         shown.lag(files, threads.clock());
+        messaging.deferred().show(shown, threads);
         new ConnectionMetrics(shown, clients.clients()).register();
         shown.state(permission, files, clients.clients());
         clients.show(threads.metrics());
@@ -308,7 +309,7 @@ public final class Broker implements AutoCloseable {
      *
      * @param untold name servers that could not be told, with the reason: they notice by the end of the connection
      * @param delayed messages that wait for their time, which they will not come at while the broker is stopped
-     * @param unstored what the disk did not take, a sentence each
+     * @param unstored what the disk did not take, and pending timed messages; a sentence each
      */
     public record LeftBehind(Map<String, String> untold, long delayed, List<String> unstored) {
         /** Of a process whose broker left something behind; not 3, with which a JVM ends that is out of memory. */
@@ -368,7 +369,10 @@ public final class Broker implements AutoCloseable {
         }
         threads.endWork();
         long delayed = files.delayed().waiting();
-        LeftBehind left = new LeftBehind(farewell.untold(), delayed, files.close());
+        List<String> unfinished = new ArrayList<>(messaging.deferred().prepareStop());
+        unfinished.addAll(files.close());
+        messaging.deferred().close();
+        LeftBehind left = new LeftBehind(farewell.untold(), delayed, unfinished);
         // Last, because a name that is being looked up can hold it up.
         nameServers.close();
         threads.end();

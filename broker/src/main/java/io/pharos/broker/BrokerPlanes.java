@@ -3,6 +3,7 @@ package io.pharos.broker;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.protocol.broker.CheckClientConfig;
 import io.pharos.protocol.broker.CollectConsumerStatus;
+import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllProducerInfo;
@@ -34,6 +35,7 @@ import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.QuerySubscriptionByConsumer;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.broker.QueryTopicsByConsumer;
+import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.SearchOffsetByTimestamp;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
@@ -41,6 +43,7 @@ import io.pharos.protocol.broker.UnregisterClient;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.broker.ViewBrokerStatsData;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.Probe;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
@@ -60,6 +63,9 @@ final class BrokerPlanes {
             SendMessage.REPLY,
             SendMessage.REPLY_SHORT,
             SendBack.SPEC,
+            EndTransaction.SPEC,
+            RecallMessage.SPEC,
+            ListTransactions.SPEC,
             PullMessage.SPEC,
             PullMessage.LITE,
             QueryMessage.SPEC,

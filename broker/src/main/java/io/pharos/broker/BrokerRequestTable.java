@@ -129,6 +129,8 @@ final class BrokerRequestTable {
                 subjects.statistics(), files.store(), threads.admin(), files.delayed()::offsets, threads.clock());
         DrainHandlers drain = new DrainHandlers(subjects.permission(), files.delayed());
         drain.enter(table);
-        new RuntimeHandlers(runtime, drain::stats).enter(table, threads.admin());
+        DeferredMessages deferred = subjects.messaging().deferred();
+        deferred.enter(table, subjects.permission(), threads.admin());
+        new RuntimeHandlers(runtime, () -> deferred.stats(drain.stats())).enter(table, threads.admin());
     }
 }

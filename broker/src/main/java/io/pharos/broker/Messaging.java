@@ -16,11 +16,16 @@ import io.pharos.broker.send.Writability;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** The messages' way through the broker: in, out, and back again. */
-record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules groups, SqlFilters filters) {
+record Messaging(
+        Sending sending,
+        Retrying retrying,
+        Pulling pulling,
+        GroupRules groups,
+        SqlFilters filters,
+        DeferredMessages deferred) {
     /** Topics that messages from one host may create: a tenth of what there may be. */
     private static final int MOST_TOPICS_OF_A_HOST = 25_000;
 
@@ -54,7 +59,7 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 retrying,
                 settings,
                 new Sending.Surroundings(service.clock(), maxMessageBytes, service.statistics(), newTopics));
-        SqlFilters filters = new SqlFilters(service.filtering(), service.clock());
+        SqlFilters filters = new SqlFilters(service.threads().filtering(), service.clock());
         PullSettings pulls = pullSettings(config);
         Pulling pulling = new Pulling(
                 files.store(),
@@ -68,9 +73,12 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 pulls,
                 service.clock(),
                 service.statistics(),
-                service.reading(),
+                service.threads().reading(),
                 filters);
-        Messaging messaging = new Messaging(sending, retrying, pulling, groups, filters);
+        DeferredMessages deferred =
+                new DeferredMessages(config, files, service.clients().clients(), service.threads());
+        sending.deferTo(deferred);
+        Messaging messaging = new Messaging(sending, retrying, pulling, groups, filters, deferred);
         messaging.configure(config);
         return messaging;
     }
@@ -78,6 +86,7 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
     /** Applies the keys that can change at run time. */
     void configure(BrokerConfig config) {
         sending.configure(sendSettings(config));
+        deferred.configure(config);
         pulling.configure(pullSettings(config));
         filters.configure(config.get(BrokerKeys.ENABLE_PROPERTY_FILTER), config.get(BrokerKeys.FILTER_SUPPORT_RETRY));
     }
@@ -99,16 +108,10 @@ record Messaging(Sending sending, Retrying retrying, Pulling pulling, GroupRules
                 MOST_WAITING_PULLS);
     }
 
-    /**
-     * What holds for all requests about messages.
-     *
-     * @param reading waits for the disk when old messages are asked for
-     */
-    record Service(
-            ServicePermission permission,
-            Statistics statistics,
-            ClientSetup clients,
-            Clock clock,
-            Executor reading,
-            Executor filtering) {}
+    /** What holds for all requests about messages. */
+    record Service(ServicePermission permission, Statistics statistics, ClientSetup clients, BrokerThreads threads) {
+        Clock clock() {
+            return threads.clock();
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.broker.BrokerRequests;
+import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteGroup;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Topics and groups of a running broker come and go, and it tells how it fares. */
 class AdministrationTest {
     /** What only the broker sends. */
-    private static final Set<Integer> SENT = Set.of(40, 221, 326);
+    private static final Set<Integer> SENT = Set.of(CheckTransactionState.SPEC.code(), 40, 221, 326);
 
     @TempDir
     private Path folder;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.protocol.broker.BrokerRequests;
+import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.GetConsumerStatus;
 import io.pharos.protocol.broker.NotifyConsumerIdsChanged;
 import io.pharos.protocol.broker.PushReply;
@@ -44,8 +45,11 @@ class BrokerPlanesTest {
     @Test
     void whatChangesThingsForOthersIsKeptToThisHost() throws Exception {
         AccessRules rules = rules();
-        Set<Integer> sent =
-                Set.of(NotifyConsumerIdsChanged.SPEC.code(), GetConsumerStatus.SPEC.code(), PushReply.SPEC.code());
+        Set<Integer> sent = Set.of(
+                NotifyConsumerIdsChanged.SPEC.code(),
+                GetConsumerStatus.SPEC.code(),
+                PushReply.SPEC.code(),
+                CheckTransactionState.SPEC.code());
 
         List<RequestSpec<?>> kept = BrokerRequests.ALL.stream()
                 .filter(request -> !sent.contains(request.code()) && rules.refusedBy(request, AFAR) != null)
@@ -54,7 +58,9 @@ class BrokerPlanesTest {
         // docs/compatibility.md has the same list.
         assertThat(kept)
                 .extracting(RequestSpec::code)
-                .containsExactlyInAnyOrder(17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 329, 353, 31_040);
+                .containsExactlyInAnyOrder(
+                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 31_040, 31_051, 31_052,
+                        31_053);
         assertThat(kept).allSatisfy(request -> {
             assertThat(rules.refusedBy(request, AFAR)).isEqualTo("operatorAllow");
             assertThat(rules.refusedBy(request, "127.0.0.1:4711")).isNull();

@@ -506,6 +506,11 @@ public final class Clients {
         return positions;
     }
 
+    /** The connection of a group's producers, each in turn; null if none is connected. */
+    public @Nullable Connection nextProducer(String group) {
+        return producers.next(group);
+    }
+
     /** The connected producers by group. */
     public Map<String, List<GetAllProducerInfo.Producer>> producersByGroup() {
         return producers.all();

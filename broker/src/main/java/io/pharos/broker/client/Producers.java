@@ -1,13 +1,15 @@
 package io.pharos.broker.client;
 
 import io.pharos.protocol.broker.GetAllProducerInfo;
-import java.util.HashSet;
+import io.pharos.remoting.Connection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Who produces in which group. Thread-safe. */
 final class Producers {
@@ -25,7 +27,7 @@ final class Producers {
         }
         for (String group : named) {
             if (!session.producers.contains(group)) {
-                groups.computeIfAbsent(group, name -> new HashSet<>(2)).add(session);
+                groups.computeIfAbsent(group, name -> new LinkedHashSet<>(2)).add(session);
             }
         }
         session.producers = named;
@@ -36,6 +38,21 @@ final class Producers {
         Set<String> rest = new TreeSet<>(session.producers);
         rest.remove(group);
         set(session, rest);
+    }
+
+    /** An open connection of a group, taken in turn; null if it has none. */
+    synchronized @Nullable Connection next(String group) {
+        Set<Session> sessions = groups.getOrDefault(group, Set.of());
+        Session first = sessions.stream()
+                .filter(session -> session.connection.isOpen())
+                .findFirst()
+                .orElse(null);
+        if (first == null) {
+            return null;
+        }
+        sessions.remove(first);
+        sessions.add(first);
+        return first.connection;
     }
 
     synchronized List<GetAllProducerInfo.Producer> of(String group) {

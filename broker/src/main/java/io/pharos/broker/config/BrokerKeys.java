@@ -311,6 +311,39 @@ public final class BrokerKeys {
     public static final ConfigKey<Boolean> FILTER_SUPPORT_RETRY = flag(
             "filterSupportRetry", false, Use.LIVE, "Applies a consumer's SQL92 filter to its retried messages too.");
 
+    // Transactions and timed messages
+    public static final ConfigKey<Boolean> REJECT_TRANSACTION_MESSAGE =
+            flag("rejectTransactionMessage", false, Use.LIVE, "Rejects transactional messages.");
+    public static final ConfigKey<Long> TRANSACTION_TIME_OUT = number(
+            "transactionTimeOut",
+            6_000,
+            0,
+            Integer.MAX_VALUE,
+            Use.LIVE,
+            "Milliseconds from a half message to its first transaction check.");
+    public static final ConfigKey<Long> TRANSACTION_CHECK_INTERVAL = number(
+            "transactionCheckInterval",
+            30_000,
+            1,
+            Integer.MAX_VALUE,
+            Use.LIVE,
+            "Milliseconds between two checks of a transaction.");
+    public static final ConfigKey<Long> TRANSACTION_CHECK_MAX = number(
+            "transactionCheckMax",
+            15,
+            0,
+            Integer.MAX_VALUE,
+            Use.LIVE,
+            "Checks after which an undecided transaction is discarded.");
+    public static final ConfigKey<Boolean> TIMER_WHEEL_ENABLE =
+            flag("timerWheelEnable", true, Use.LIVE, "Accepts timed messages. Pending ones are delivered in any case.");
+    public static final ConfigKey<Long> TIMER_MAX_DELAY_SEC = number(
+            "timerMaxDelaySec", 259_200, 0, 31_622_400, Use.LIVE, "Longest delay of a timed message, in seconds.");
+    public static final ConfigKey<Boolean> TIMER_STOP_DEQUEUE =
+            flag("timerStopDequeue", false, Use.LIVE, "Holds back timed messages that are due.");
+    public static final ConfigKey<Boolean> RECALL_MESSAGE_ENABLE =
+            flag("recallMessageEnable", true, Use.LIVE, "Allows recalling timed messages.");
+
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(
             "permissionGraceSeconds",

@@ -85,12 +85,12 @@ final class OriginalKeys {
                     fetchNamesrvAddrInterval=10000 brokerHeartbeatInterval=1000
                     brokerNotActiveTimeoutMillis=10000 sendHeartbeatTimeoutMillis=1000
                     loadBalancePollNameServerInterval=30000 cleanOfflineBrokerInterval=30000"""),
-            new Group(Kind.UNUSED, "Messages can be delayed by level only yet.", """
-                    timerWheelEnable=true timerPrecisionMs=1000 timerRollWindowSlot=172800 timerFlushIntervalMs=1000
+            new Group(Kind.UNUSED, "Timed messages are kept in sorted files, with a precision of 10 ms.", """
+                    timerPrecisionMs=1000 timerRollWindowSlot=172800 timerFlushIntervalMs=1000
                     timerGetMessageThreadNum=3 timerPutMessageThreadNum=3 timerEnableDisruptor=false
-                    timerEnableCheckMetrics=true timerInterceptDelayLevel=false timerMaxDelaySec=259200
+                    timerEnableCheckMetrics=true timerInterceptDelayLevel=false
                     timerWheelSnapshotFlush=false timerStopEnqueue=false timerCheckMetricsWhen=05
-                    timerSkipUnknownError=false timerWarmEnable=false timerStopDequeue=false
+                    timerSkipUnknownError=false timerWarmEnable=false
                     timerEnableRetryUntilSuccess=false timerCongestNumEachSlot=2147483647
                     timerMetricSmallThreshold=1000000 timerProgressLogIntervalMs=10000
                     timerWheelSnapshotIntervalMs=10000 timerRocksDBEnable=false timerRocksDBStopScan=false
@@ -99,14 +99,13 @@ final class OriginalKeys {
                     timerRecallToTimelineEnable=true timerReputServiceCorePoolSize=6 timerReputServiceMaxPoolSize=6
                     timerReputServiceQueueCapacity=10000 timerColdDataCheckIntervalMs=60000
                     mappedFileSizeTimerLog=104857600 appendTopicForTimerDeleteKey=false disappearTimeAfterStart=-1
-                    recallMessageEnable=false allowRecallWhenBrokerNotWriteable=true maxDelayTime=40"""),
+                    allowRecallWhenBrokerNotWriteable=true maxDelayTime=40"""),
             new Group(Kind.UNUSED, "Delayed messages are given out by a way of this server's own.", """
                     enableScheduleAsyncDeliver=false scheduleAsyncDeliverMaxPendingLimit=2000
                     scheduleAsyncDeliverMaxResendNum2Blocked=3 enableScheduleMessageStats=true
                     flushDelayOffsetInterval=10000 delayOffsetUpdateVersionStep=200"""),
-            new Group(Kind.UNUSED, "There are no transactions yet.", """
-                    rejectTransactionMessage=false transactionTimeOut=6000 transactionCheckMax=15
-                    transactionCheckInterval=30000 transactionMetricFlushInterval=10000
+            new Group(Kind.UNUSED, "Open transactions are derived from the commit log.", """
+                    transactionMetricFlushInterval=10000
                     transactionCheckRocksdbCoreThreads=2 transactionCheckRocksdbMaxThreads=5
                     transactionCheckRocksdbQueueCapacity=2000 transactionOpMsgMaxSize=4096
                     transactionOpBatchInterval=3000 transRocksDBEnable=false transWriteOriginTransHalfEnable=true"""),

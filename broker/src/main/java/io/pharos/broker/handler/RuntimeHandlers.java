@@ -7,7 +7,6 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.RequestTable;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -34,8 +33,8 @@ public final class RuntimeHandlers {
     }
 
     private KvTable read() {
-        SortedMap<String, String> all = new TreeMap<>(extensions.get());
-        all.putAll(runtime.read().table());
+        TreeMap<String, String> all = new TreeMap<>(extensions.get());
+        runtime.read().table().forEach(all::putIfAbsent);
         return new KvTable(all);
     }
 }

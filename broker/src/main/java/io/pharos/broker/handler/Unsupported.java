@@ -21,9 +21,8 @@ public final class Unsupported {
 
     private static @Nullable String ofMessages(int code) {
         return switch (code) {
-            case 37, 323 -> "this broker takes no transactional messages yet; send them to one that does";
-            case 60, 61, 370, 5001 ->
-                "there is no timer wheel here; messages are delayed by levels, which messageDelayLevel sets";
+            case 60, 61, 5001 ->
+                "this broker has no timer wheel: it keeps timed messages in files of its own, which its slaves derive from the commit log";
             case 400, 401, 402, 200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_056, 200_151 ->
                 "consumers pull from this broker, they cannot pop; their mode is PULL";
             case 200_070, 200_071, 200_072, 200_073, 200_074, 200_075, 200_076, 200_077, 200_078, 200_079 ->

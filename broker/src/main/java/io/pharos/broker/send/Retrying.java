@@ -1,5 +1,6 @@
 package io.pharos.broker.send;
 
+import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
@@ -12,6 +13,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.util.Map;
@@ -129,7 +131,13 @@ public final class Retrying {
             // new one.
             return store.append(settings.waiting().enter(again(record, topic, level)), true)
                     .handle((appended, failure) -> {
-                        if (!StoreAnswers.outcome(appended, failure).durable()) {
+                        Appended stored = StoreAnswers.outcome(appended, failure);
+                        if (!stored.replicated()) {
+                            throw new RequestFailed(
+                                    StoreAnswers.codeOf(stored),
+                                    "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
+                        }
+                        if (!stored.durable()) {
                             throw new RequestFailed(
                                     ResponseCode.FLUSH_DISK_TIMEOUT,
                                     "the disk did not have the message in time; it may come twice, send it back again");

@@ -1,9 +1,12 @@
 package io.pharos.broker.send;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.send.internal.Deferral;
+import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.takeover.internal.BatchTopics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
@@ -23,6 +26,7 @@ import io.pharos.store.StoreRefused;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -47,6 +51,7 @@ public final class Sending {
     private final IntSupplier maxMessageBytes;
     private final SendObserver observer;
     private final HostShares newTopics;
+    private volatile @Nullable Deferral deferral;
 
     /** Stores into a store. */
     public Sending(
@@ -96,6 +101,11 @@ public final class Sending {
         retrying.configure(next);
     }
 
+    /** Accepts transactional and timed messages from now on. */
+    public void deferTo(Deferral target) {
+        deferral = target;
+    }
+
     /** The broker as message ids say it. */
     Host host() {
         return settings.host();
@@ -108,6 +118,7 @@ public final class Sending {
      * @throws RequestFailed when it may not be sent
      */
     public CompletionStage<Reply> send(SendMessage request, Exchange exchange) {
+        String peer = exchange.connection().peer();
         TopicConfig topic = topicOf(request, exchange.connection().host());
         writability.check(topic);
         if (BatchTopics.isProtected(topic, store)) {
@@ -116,15 +127,18 @@ public final class Sending {
                     "topic[" + topic.name() + "] has queue.type=BatchCQ, which this broker does not support; send to"
                             + " an Apache RocketMQ broker, or to another topic");
         }
-        int queue = queueOf(request, topic, exchange);
+        int queue = queueOf(request, topic, peer);
         int length = request.body().remaining();
         int limit = maxMessageBytes.getAsInt();
         if (length > limit) {
             throw illegal("the body has " + length + " bytes, maxMessageSize is " + limit);
         }
-        NotYet.check(request.topic().startsWith(Names.RETRY) ? "" : request.properties(), request.sysFlag());
-        Host born = bornHost(exchange);
-        return request.batch() ? batch(request, topic, queue, born) : single(request, topic, queue, born);
+        Host born = Host.parse(peer);
+        try {
+            return request.batch() ? batch(request, topic, queue, born) : single(request, topic, queue, born);
+        } catch (StoreRefused refused) {
+            return CompletableFuture.failedFuture(StoreAnswers.of(refused));
+        }
     }
 
     /** The answer to a message that is nowhere. */
@@ -159,28 +173,67 @@ public final class Sending {
             message = retrying.perhapsDead(message, request);
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
-        String transactionId = key == null ? added : key;
-        int stored = message.queueId();
-        String name = message.topic();
-        try {
-            CompletionStage<Reply> answer =
-                    answer(store.append(settings.waiting().enter(message), wait), name, stored, transactionId, request);
-            return isBack
-                    ? answer.thenApply(reply -> {
-                        retrying.stored(request, name);
-                        return reply;
-                    })
-                    : answer;
-        } catch (StoreRefused refused) {
-            return CompletableFuture.failedFuture(StoreAnswers.of(refused));
+        String uniqueKey = Objects.requireNonNull(key == null ? added : key);
+        if (!isBack) {
+            return isHalf(request.properties(), request.sysFlag())
+                    ? prepare(message, uniqueKey, request, wait)
+                    : append(message, uniqueKey, request, wait);
         }
+        String name = message.topic();
+        return append(message, uniqueKey, request, wait).thenApply(reply -> {
+            retrying.stored(request, name);
+            return reply;
+        });
+    }
+
+    private CompletionStage<Reply> prepare(Message message, String uniqueKey, SendMessage request, boolean wait) {
+        Deferral target = deferral("transactional");
+        if (isTimed(message.properties())) {
+            // The timer starts at the commit, when a refusal would reach nobody.
+            long unused = target.dueMillis(message);
+        }
+        return answer(target.prepare(message, request.producerGroup(), wait), message, uniqueKey, 0, request);
+    }
+
+    private CompletionStage<Reply> append(Message message, String uniqueKey, SendMessage request, boolean wait) {
+        long due = isTimed(message.properties()) ? deferral("timed").dueMillis(message) : 0;
+        CompletableFuture<Appended> appended = due > 0
+                ? deferral("timed").schedule(message, due, wait)
+                : store.append(settings.waiting().enter(message), wait);
+        return answer(appended, message, uniqueKey, due, request);
+    }
+
+    private Deferral deferral(String kind) {
+        Deferral target = deferral;
+        if (target == null) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "this broker does not accept " + kind + " messages; send it to a broker that does");
+        }
+        return target;
+    }
+
+    private static boolean isHalf(String properties, int sysFlag) {
+        return (sysFlag & SysFlag.TRANSACTION) == SysFlag.PREPARED
+                || Boolean.parseBoolean(MessageProperties.get(properties, MessageProperties.HALF));
+    }
+
+    /** A delay level overrides the timer properties. */
+    private boolean isTimed(String properties) {
+        return properties.contains("TIMER_DEL")
+                && !settings.waiting().isDelayed(properties)
+                && MessageProperties.TIMERS.stream().anyMatch(name -> MessageProperties.get(properties, name) != null);
+    }
+
+    private boolean isDelayed(String properties) {
+        return settings.waiting().isDelayed(properties) || isTimed(properties);
     }
 
     private CompletionStage<Reply> batch(SendMessage request, TopicConfig topic, int queue, Host born) {
         if (request.topic().length() > MAX_BATCH_TOPIC || request.topic().startsWith(Names.RETRY)) {
             throw illegal("a batch cannot go to topic[" + Quoted.bounded(request.topic()) + "]");
         }
-        if (settings.waiting().isDelayed(request.properties())) {
+        if (isDelayed(request.properties())) {
             throw illegal("a batch cannot be delayed; send its messages one by one");
         }
         List<BatchBody.Part> parts;
@@ -194,9 +247,11 @@ public final class Sending {
         }
         List<Message> messages = new ArrayList<>(parts.size());
         for (BatchBody.Part part : parts) {
-            NotYet.check(part.properties(), 0);
+            if (isHalf(request.properties(), request.sysFlag()) || isHalf(part.properties(), 0)) {
+                throw illegal("messages of a batch cannot be transactional; send them one by one");
+            }
             Decodable.check(request.sysFlag(), part.body());
-            if (settings.waiting().isDelayed(part.properties())) {
+            if (isDelayed(part.properties())) {
                 throw illegal("messages of a batch cannot be delayed; send it by itself");
             }
             messages.add(new Message(
@@ -212,28 +267,23 @@ public final class Sending {
                     part.body()));
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
-        try {
-            return answer(store.appendAll(messages, wait), request.topic(), queue, null, request);
-        } catch (StoreRefused refused) {
-            return CompletableFuture.failedFuture(StoreAnswers.of(refused));
-        }
+        return answer(store.appendAll(messages, wait), messages.get(0), null, 0, request);
     }
 
     private CompletionStage<Reply> answer(
             CompletableFuture<Appended> future,
-            String topic,
-            int queue,
-            @Nullable String transactionId,
+            Message message,
+            @Nullable String uniqueKey,
+            long due,
             SendMessage request) {
-        if (future.isDone() && !future.isCompletedExceptionally()) {
-            return CompletableFuture.completedFuture(stored(future.join(), topic, queue, transactionId, request));
-        }
         return future.handle((appended, failure) ->
-                stored(StoreAnswers.outcome(appended, failure), topic, queue, transactionId, request));
+                stored(StoreAnswers.outcome(appended, failure), message, uniqueKey, due, request));
     }
 
     private Reply stored(
-            Appended appended, String topic, int queue, @Nullable String transactionId, SendMessage request) {
+            Appended appended, Message message, @Nullable String uniqueKey, long due, SendMessage request) {
+        String topic = message.topic();
+        int queue = message.queueId();
         observer.stored(topic, queue, appended.count(), request.body().remaining());
         observer.appended(topic, request.properties(), appended.count(), appended.bytes());
         String id = MessageId.text(settings.host(), appended.physicalOffset(0));
@@ -244,16 +294,12 @@ public final class Sending {
             }
             id = ids.toString();
         }
+        String handle =
+                due > 0 && uniqueKey != null ? deferral("timed").recallHandle(topic, uniqueKey, due, appended) : null;
         SendMessage.Answer answer = new SendMessage.Answer(
-                id, queue, appended.queueOffset(), transactionId, settings.region(), settings.traceOn());
-        Reply ok = Reply.ok(answer.toExt());
-        return appended.durable()
-                ? ok
-                : new Reply(
-                        ResponseCode.FLUSH_DISK_TIMEOUT,
-                        "stored, but the disk did not have it in time",
-                        ok.ext(),
-                        ok.body());
+                id, queue, appended.queueOffset(), uniqueKey, settings.region(), settings.traceOn(), handle);
+        int code = StoreAnswers.codeOf(appended);
+        return new Reply(code, StoreAnswers.remarkOf(code), answer.toExt(), Command.NO_BODY);
     }
 
     private TopicConfig topicOf(SendMessage request, String host) {
@@ -278,13 +324,13 @@ public final class Sending {
                         : topics.createForSend(request.topic(), request.defaultTopic(), request.defaultTopicQueues()));
     }
 
-    private static int queueOf(SendMessage request, TopicConfig topic, Exchange exchange) {
+    private static int queueOf(SendMessage request, TopicConfig topic, String peer) {
         int queues = Math.max(topic.writeQueues(), topic.readQueues());
         if (request.queueId() >= queues || queues == 0) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "request queueId[" + request.queueId() + "] is illegal: topic[" + topic.name() + "] has " + queues
-                            + " queues here. Producer: " + exchange.connection().peer());
+                            + " queues here. Producer: " + peer);
         }
         return request.queueId() >= 0
                 ? request.queueId()
@@ -292,12 +338,9 @@ public final class Sending {
     }
 
     private static int typed(int sysFlag, TopicConfig topic) {
-        return topic.filterType().equals("MULTI_TAG") ? sysFlag | SysFlag.MULTI_TAGS : sysFlag;
-    }
-
-    /** The peer as it is seen here, whatever it says of itself. */
-    private static Host bornHost(Exchange exchange) {
-        return Host.parse(exchange.connection().peer());
+        // Only the broker marks a record as prepared or committed.
+        int plain = sysFlag & ~SysFlag.TRANSACTION;
+        return topic.filterType().equals("MULTI_TAG") ? plain | SysFlag.MULTI_TAGS : plain;
     }
 
     static RequestFailed illegal(String why) {

@@ -116,11 +116,13 @@ class BrokerConfigTest {
                         permissionGraceSeconds=35
                         probeAfterMillis=5000
                         proxyAllow=*
+                        recallMessageEnable=true
                         refuseDifferentSubscriptions=false
                         refuseDuplicateClientIds=false
                         regionId=DefaultRegion
                         registerBrokerTimeoutMills=24000
                         registerNameServerPeriod=30000
+                        rejectTransactionMessage=false
                         releaseLocksOnDisconnect=false
                         serverChannelMaxIdleTimeSeconds=120
                         serverSocketBacklog=32768
@@ -133,6 +135,9 @@ class BrokerConfigTest {
                         storeType=default
                         stuckQueueSeconds=60
                         syncFlushTimeout=5000
+                        timerMaxDelaySec=259200
+                        timerStopDequeue=false
+                        timerWheelEnable=true
                         tls.client.authServer=false
                         tls.config.file=/nowhere
                         tls.enable=false
@@ -141,6 +146,9 @@ class BrokerConfigTest {
                         tls.server.need.client.auth=none
                         traceOn=true
                         traceTopicEnable=false
+                        transactionCheckInterval=30000
+                        transactionCheckMax=15
+                        transactionTimeOut=6000
                         writeBufferHighWaterMark=0
                         writeBufferLowWaterMark=0
                         """.lines().toList());

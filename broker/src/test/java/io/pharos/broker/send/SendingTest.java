@@ -159,7 +159,7 @@ class SendingTest {
                 Arguments.of(message(Form.BATCH, "T", 0, "", bytes("")), 13, "no message"),
                 Arguments.of(message(Form.BATCH, "%RETRY%g", 0, "", batch("", "a")), 13, "a batch cannot go"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("DELAY\u00012\u0002", "a")), 13, "delayed"),
-                Arguments.of(message(Form.BATCH, "T", 0, "", batch("TRAN_MSG\u0001true\u0002", "a")), 16, "transact"));
+                Arguments.of(message(Form.BATCH, "T", 0, "", batch("TRAN_MSG\u0001true\u0002", "a")), 13, "transact"));
     }
 
     private static SendMessage flagged(String topic, int sysFlag, ByteBuffer body) {

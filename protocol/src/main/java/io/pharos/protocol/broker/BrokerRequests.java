@@ -1,5 +1,9 @@
 package io.pharos.protocol.broker;
 
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
 import java.util.List;
@@ -27,7 +31,9 @@ public final class BrokerRequests {
             HeartBeat.SPEC,
             UnregisterClient.SPEC,
             SendBack.SPEC,
+            EndTransaction.SPEC,
             GetConsumerListByGroup.SPEC,
+            CheckTransactionState.SPEC,
             NotifyConsumerIdsChanged.SPEC,
             LockQueues.LOCK,
             LockQueues.UNLOCK,
@@ -59,6 +65,7 @@ public final class BrokerRequests {
             GetBrokerConsumeStats.SPEC,
             SendMessage.BATCH,
             QueryConsumeQueue.SPEC,
+            ResumeCheckHalfMessage.SPEC,
             SendMessage.REPLY,
             SendMessage.REPLY_SHORT,
             PushReply.SPEC,
@@ -70,8 +77,13 @@ public final class BrokerRequests {
             GetGroupConfig.SPEC,
             GroupForbidden.SPEC,
             PullMessage.LITE,
+            RecallMessage.SPEC,
             GetBrokerHaStatus.SPEC,
-            SkipDelayedMessages.SPEC);
+            SkipDelayedMessages.SPEC,
+            ListTransactions.SPEC,
+            ResolveTransaction.SPEC,
+            ListTimers.SPEC,
+            RemoveTimers.SPEC);
 
     private BrokerRequests() {}
 }

@@ -207,6 +207,7 @@ public record SendMessage(
      * @param transactionId the message's unique key; null when it has none
      * @param region for traces
      * @param traceOn whether traces are wanted
+     * @param recallHandle of a timed message, see {@link io.pharos.protocol.message.RecallHandle}; otherwise null
      */
     public record Answer(
             String msgId,
@@ -214,7 +215,19 @@ public record SendMessage(
             long queueOffset,
             @Nullable String transactionId,
             @Nullable String region,
-            boolean traceOn) {
+            boolean traceOn,
+            @Nullable String recallHandle) {
+        /** Fields without a recall handle. */
+        public Answer(
+                String msgId,
+                int queueId,
+                long queueOffset,
+                @Nullable String transactionId,
+                @Nullable String region,
+                boolean traceOn) {
+            this(msgId, queueId, queueOffset, transactionId, region, traceOn, null);
+        }
+
         /** Reads them from an answer. */
         public static Answer from(ExtFields ext) {
             FieldReader fields = new FieldReader("answer to SEND_MESSAGE", ext);
@@ -224,12 +237,14 @@ public record SendMessage(
                     fields.number("queueOffset", Long.MIN_VALUE, Long.MAX_VALUE),
                     fields.optionalText("transactionId"),
                     fields.optionalText("MSG_REGION"),
-                    fields.flag("TRACE_ON"));
+                    fields.flag("TRACE_ON"),
+                    fields.optionalText("recallHandle"));
         }
 
         /** The fields as sent. */
         public ExtFields toExt() {
             return ExtFields.builder()
+                    .put("recallHandle", recallHandle)
                     .put("msgId", msgId)
                     .put("queueId", queueId)
                     .put("queueOffset", queueOffset)

@@ -24,6 +24,10 @@ public final class ResponseCode {
     public static final int INVALID_PARAMETER = 29;
     public static final int CONSUMER_NOT_ONLINE = 206;
     public static final int CONSUME_MSG_TIMEOUT = 207;
+
+    /** The request is well-formed, but the state of its message does not allow it. */
+    public static final int ILLEGAL_OPERATION = 604;
+
     public static final int GO_AWAY = 1500;
 
     private ResponseCode() {}

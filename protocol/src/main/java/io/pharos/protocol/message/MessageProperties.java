@@ -28,6 +28,16 @@ public final class MessageProperties {
     public static final String CLUSTER = "CLUSTER";
     public static final String POP_RECEIPT = "POP_CK";
 
+    public static final String PRODUCER_GROUP = "PGROUP";
+    public static final String CHECK_IMMUNITY_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
+    public static final String CHECK_TIMES = "TRANSACTION_CHECK_TIMES";
+    public static final String TIMER_DELAY_SECONDS = "TIMER_DELAY_SEC";
+    public static final String TIMER_DELAY_MILLIS = "TIMER_DELAY_MS";
+    public static final String TIMER_DELIVER_MILLIS = "TIMER_DELIVER_MS";
+
+    /** The due time that a broker has given a timed message, in milliseconds since 1970. */
+    public static final String TIMER_DUE = "TIMER_OUT_MS";
+
     /** Each asks for a delay that is none of the levels. */
     public static final List<String> TIMERS = List.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS");
 

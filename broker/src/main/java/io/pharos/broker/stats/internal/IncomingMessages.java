@@ -19,7 +19,9 @@ public final class IncomingMessages {
     private final Map<String, Sizes> normal = new ConcurrentHashMap<>();
     private final Map<String, Sizes> fifo = new ConcurrentHashMap<>();
     private final Map<String, Sizes> delayed = new ConcurrentHashMap<>();
-    private final Map<String, Map<String, Sizes>> byType = Map.of("normal", normal, "fifo", fifo, "delay", delayed);
+    private final Map<String, Sizes> transactional = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, Sizes>> byType =
+            Map.of("normal", normal, "fifo", fifo, "delay", delayed, "transaction", transactional);
 
     /** The record sizes of one topic and type. */
     public static final class Sizes {
@@ -75,6 +77,11 @@ public final class IncomingMessages {
         if (MessageProperties.get(properties, "__SHARDINGKEY") != null) {
             return fifo;
         }
-        return MessageProperties.get(properties, MessageProperties.DELAY) == null ? normal : delayed;
+        if (Boolean.parseBoolean(MessageProperties.get(properties, MessageProperties.HALF))) {
+            return transactional;
+        }
+        boolean isDelayed =
+                MessageProperties.get(properties, MessageProperties.DELAY) != null || properties.contains("TIMER_DEL");
+        return isDelayed ? delayed : normal;
     }
 }

@@ -17,8 +17,6 @@ final class Findings {
         BATCH_TOPIC("batch queue topics", "consume and delete them"),
         COMPACTED_TOPIC("compacted topics", "copy and delete them"),
         STATIC_TOPIC("static topics", "consume and delete them"),
-        TIMER("pending timer messages", "wait until they are delivered"),
-        HALF("open transaction half messages", "let their producers commit or roll back"),
         POP("unacknowledged pop messages", "let their consumers acknowledge them"),
         UNCHECKED("parts that could not be checked", "make sure that nothing is pending there");
 

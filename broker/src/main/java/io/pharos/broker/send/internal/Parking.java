@@ -1,0 +1,81 @@
+package io.pharos.broker.send.internal;
+
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.MessageStore;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Moves messages into a system topic, where they wait, and back to their real topic. Thread-safe. */
+public record Parking(MessageStore store, Topics topics) {
+    /** The message for queue 0 of a system topic. Adds its destination to the properties. */
+    public static Message park(Message message, String systemTopic, Map<String, String> properties) {
+        properties.put(MessageProperties.REAL_TOPIC, message.topic());
+        properties.put(MessageProperties.REAL_QUEUE, Integer.toString(message.queueId()));
+        return copy(message, systemTopic, 0, message.sysFlag(), message.preparedOffset(), properties);
+    }
+
+    /** A record's properties without NUL characters, which Apache RocketMQ accepted and the store refuses. */
+    public static Map<String, String> properties(MessageRecord record) {
+        return MessageProperties.parse(record.properties().replace("\0", ""));
+    }
+
+    /**
+     * The message for its real topic. Removes its destination from the properties.
+     *
+     * @param transactionType the transaction bits of the new system flag
+     * @return null if the topic was deleted since, or the record names none
+     */
+    public @Nullable Message unpark(
+            MessageRecord parked, Map<String, String> properties, int transactionType, long preparedOffset) {
+        String topic = properties.remove(MessageProperties.REAL_TOPIC);
+        long queueId = number(properties.remove(MessageProperties.REAL_QUEUE), -1);
+        if (topic == null || queueId < 0 || isDeleted(topic, parked)) {
+            return null;
+        }
+        // The topic may have fewer queues now, and nobody reads the others.
+        TopicConfig config = topics.find(topic);
+        int queues = config == null ? 1 : Math.max(1, Math.max(config.readQueues(), config.writeQueues()));
+        int sysFlag = (parked.sysFlag() & ~SysFlag.TRANSACTION) | transactionType;
+        return copy(parked.toMessage(), topic, (int) (queueId % queues), sysFlag, preparedOffset, properties);
+    }
+
+    /** Whether the topic that a record was sent to is gone. A new topic of the same name does not count. */
+    public boolean isDeleted(String topic, MessageRecord parked) {
+        return topics.find(topic) == null || parked.physicalOffset() < store.begun(topic);
+    }
+
+    /** The number in a property, or a default if it is absent or malformed. */
+    public static long number(@Nullable String text, long otherwise) {
+        try {
+            return text == null ? otherwise : Long.parseLong(text);
+        } catch (NumberFormatException malformed) {
+            return otherwise;
+        }
+    }
+
+    /** The message with another destination and other properties. */
+    public static Message copy(
+            Message message,
+            String topic,
+            int queueId,
+            int sysFlag,
+            long preparedOffset,
+            Map<String, String> properties) {
+        return new Message(
+                topic,
+                queueId,
+                message.flag(),
+                sysFlag,
+                message.bornMillis(),
+                message.bornHost(),
+                message.reconsumeTimes(),
+                preparedOffset,
+                MessageProperties.format(properties),
+                message.body());
+    }
+}

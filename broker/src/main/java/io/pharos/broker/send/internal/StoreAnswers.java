@@ -1,0 +1,67 @@
+package io.pharos.broker.send.internal;
+
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import io.pharos.store.StoreRefused;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** What a store's refusal is for a client. */
+public final class StoreAnswers {
+    private StoreAnswers() {}
+
+    /** What was stored; throws what a client is to hear when the store refused it after all. */
+    public static Appended outcome(@Nullable Appended appended, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof StoreRefused refused) {
+            throw of(refused);
+        }
+        if (appended == null) {
+            throw new IllegalStateException("the store gave no answer", failure);
+        }
+        return appended;
+    }
+
+    /** 0, or the response code that says which of replication and flush did not finish in time. */
+    public static int codeOf(Appended appended) {
+        if (!appended.replicated()) {
+            return appended.replicaMissing() ? ResponseCode.SLAVE_NOT_AVAILABLE : ResponseCode.FLUSH_SLAVE_TIMEOUT;
+        }
+        return appended.durable() ? ResponseCode.SUCCESS : ResponseCode.FLUSH_DISK_TIMEOUT;
+    }
+
+    /** Explains a result of {@link #codeOf}; null for success. */
+    public static @Nullable String remarkOf(int code) {
+        return switch (code) {
+            case ResponseCode.FLUSH_DISK_TIMEOUT -> "stored, but the disk did not have it in time";
+            case ResponseCode.SLAVE_NOT_AVAILABLE -> "stored on the master only: too few slaves are available";
+            case ResponseCode.FLUSH_SLAVE_TIMEOUT -> "stored, but the slaves did not acknowledge it in time";
+            default -> null;
+        };
+    }
+
+    /** Refuses a request that only a master serves. */
+    public static void checkMaster(MessageStore store) {
+        store.fenced().ifPresent(refused -> {
+            throw new RequestFailed(ResponseCode.SLAVE_NOT_AVAILABLE, String.valueOf(refused.getMessage()));
+        });
+    }
+
+    /** Refuses what the store would not take; to be asked before a topic is created for a message. */
+    public static void checkTaking(MessageStore store) {
+        store.fenced().or(store::refusal).ifPresent(refused -> {
+            throw of(refused);
+        });
+    }
+
+    public static RequestFailed of(StoreRefused refused) {
+        int code = switch (refused.reason()) {
+            case ILLEGAL -> ResponseCode.MESSAGE_ILLEGAL;
+            // Not SYSTEM_BUSY, which producers of 4.9 take as final: on this one all of them try another broker.
+            case BUSY, UNAVAILABLE, CLOSED -> ResponseCode.SERVICE_NOT_AVAILABLE;
+        };
+        return new RequestFailed(code, String.valueOf(refused.getMessage()));
+    }
+}

@@ -1,0 +1,113 @@
+package io.pharos.broker.takeover.internal;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.MessageStore;
+import io.pharos.store.internal.OfflineStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The timer files of Apache RocketMQ. A timer is pending there if it has not entered the timer log, or its slot has not
+ * been read. Source: its {@code TimerMessageStore} and {@code TimerCheckpoint}.
+ */
+public final class ApacheTimers {
+    private static final String CHECKPOINT = "timercheck";
+    private static final int CHECKPOINT_BYTES = 4_096;
+    private static final int QUEUE_OFFSET_AT = 16;
+
+    // Layout of a timer log entry.
+    private static final int ENTRY_BYTES = 52;
+    private static final int WRITE_TIME_AT = 16;
+    private static final int DELAY_AT = 24;
+    private static final int PHYSICAL_OFFSET_AT = 28;
+    private static final int SIZE_AT = 36;
+
+    private final Path root;
+    private final long readMillis;
+    private final long enqueued;
+
+    /** Receives the position of a record; returns whether the scan continues. */
+    @FunctionalInterface
+    interface Visitor {
+        boolean visit(long physicalOffset, int size) throws IOException;
+    }
+
+    ApacheTimers(Path root) throws IOException {
+        this.root = root;
+        ByteBuffer checkpoint = new ApacheTables(root.resolve("config")).read(CHECKPOINT);
+        boolean isKnown = checkpoint.remaining() >= QUEUE_OFFSET_AT + Long.BYTES;
+        readMillis = isKnown ? checkpoint.getLong(0) : 0;
+        enqueued = isKnown ? checkpoint.getLong(QUEUE_OFFSET_AT) : 0;
+    }
+
+    /** The offset in the timer topic from which messages have not entered the timer log. */
+    long enqueued() {
+        return enqueued;
+    }
+
+    /** Visits the pending entries of the timer log. */
+    void scanLog(Visitor visitor) throws IOException {
+        OfflineStore.scanEntries(root.resolve("timerlog"), ENTRY_BYTES, 0, entry -> {
+            boolean isPending = entry.getInt(0) == ENTRY_BYTES
+                    && entry.getLong(WRITE_TIME_AT) + entry.getInt(DELAY_AT) >= readMillis;
+            return !isPending || visitor.visit(entry.getLong(PHYSICAL_OFFSET_AT), entry.getInt(SIZE_AT));
+        });
+    }
+
+    /** Visits the pending timers, and then the pending recalls. A record may be visited twice. */
+    public static void replay(MessageStore store, Consumer<MessageRecord> visitor) throws IOException {
+        ApacheTimers files = new ApacheTimers(store.settings().root());
+        for (boolean recalls : List.of(false, true)) {
+            Consumer<MessageRecord> selected = record -> {
+                if (record.topic().equals(TimedMessages.APACHE_TOPIC)
+                        && recalls
+                                == (MessageProperties.get(record.properties(), TimedMessages.APACHE_RECALL) != null)) {
+                    visitor.accept(record);
+                }
+            };
+            files.scanLog((physicalOffset, size) -> {
+                store.recordAt(physicalOffset).ifPresent(selected);
+                return true;
+            });
+            QueueScan rest = new QueueScan(store, TimedMessages.APACHE_TOPIC, files.enqueued);
+            for (MessageRecord record = rest.next(); record != null; record = rest.next()) {
+                selected.accept(record);
+            }
+        }
+    }
+
+    /** Records that all of Apache RocketMQ's timers are finished, so that it does not deliver them again. */
+    public static void retire(MessageStore store, long nowMillis) throws IOException {
+        Path root = store.settings().root();
+        long end = store.maxOffset(TimedMessages.APACHE_TOPIC, 0);
+        if (end == 0) {
+            return;
+        }
+        // The deliveries must be durable first.
+        store.log().flush();
+        FileOps files = FileOps.system();
+        files.delete(root.resolve("timerwheel"));
+        for (Path segment : files.list(root.resolve("timerlog"))) {
+            files.delete(segment);
+        }
+        Path config = root.resolve("config");
+        files.delete(config.resolve("timermetrics"));
+        files.delete(config.resolve("timermetrics.bak"));
+        Path next = config.resolve(CHECKPOINT + ".tmp");
+        files.writeAndSync(
+                next,
+                ByteBuffer.allocate(CHECKPOINT_BYTES)
+                        .putLong(nowMillis)
+                        .putLong(0)
+                        .putLong(end)
+                        .putLong(end)
+                        .array());
+        files.rename(next, config.resolve(CHECKPOINT));
+    }
+}

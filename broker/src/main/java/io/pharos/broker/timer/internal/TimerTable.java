@@ -1,0 +1,400 @@
+package io.pharos.broker.timer.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.extension.TimerKey;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.LogLimiter;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pending timers, derived from the commit log. A record in a timer topic adds one, with a copy of the record. The
+ * delivered message or a state record removes it. The master claims a timer before it appends either, so each timer is
+ * removed once. Thread-safe.
+ */
+public final class TimerTable implements StateComponent, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(TimerTable.class);
+    private static final int FORMAT = 1;
+    private static final long BUFFER_BYTES = 8 << 20;
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+
+    private final TimerQueue queue;
+    private final History history;
+    private final Set<TimerKey> claimed = new HashSet<>();
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
+
+    /** For topics that were deleted with pending timers, the offset of the deletion. */
+    private final Map<String, Long> deleted = new HashMap<>();
+
+    private volatile boolean hasApacheTimers;
+    private volatile LongConsumer onAdded = due -> {};
+
+    /** Replays the timers and then the recalls that Apache RocketMQ left pending before the first snapshot. */
+    @FunctionalInterface
+    public interface History {
+        void replay(Consumer<MessageRecord> visitor) throws IOException;
+    }
+
+    /**
+     * A pending timer.
+     *
+     * @param record null if it is corrupt
+     */
+    record Pending(TimerKey key, @Nullable MessageRecord record) {}
+
+    /**
+     * Creates the table.
+     *
+     * @param background merges the files in the directory
+     */
+    public TimerTable(Path directory, Executor background, History history, LogLimiter noise) {
+        this.queue = new TimerQueue(directory, BUFFER_BYTES, background, noise);
+        this.history = history;
+    }
+
+    /** Sets the listener that receives the due time of each new timer. */
+    public void onAdded(LongConsumer listener) {
+        onAdded = listener;
+    }
+
+    @Override
+    public String name() {
+        return "timers";
+    }
+
+    @Override
+    public boolean observe(MessageRecord record, String topic) {
+        long source = Origin.TIMER.source(record.preparedOffset());
+        if (source >= 0) {
+            synchronized (queue) {
+                remove(new TimerKey(due(record.properties()), source), topic);
+            }
+            return true;
+        }
+        if (topic.equals(TimedMessages.TOPIC)) {
+            String properties = record.properties();
+            TimerKey key = new TimerKey(due(properties), record.physicalOffset());
+            synchronized (queue) {
+                add(key, record, realTopic(properties));
+            }
+            onAdded.accept(key.dueMillis());
+            return true;
+        }
+        try {
+            return observeApache(record, topic);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private boolean observeApache(MessageRecord record, String topic) throws IOException {
+        boolean isTimerTopic = topic.equals(TimedMessages.APACHE_TOPIC);
+        if (!isTimerTopic && !(hasApacheTimers && record.properties().contains("TIMER_DEQUEUE_MS"))) {
+            return false;
+        }
+        String properties = record.properties();
+        String target = isTimerTopic ? realTopic(properties) : topic;
+        if (target.startsWith("rmq_sys_")) {
+            // Apache RocketMQ also keeps its pop checkpoints in timers.
+            return false;
+        }
+        String recalled = isTimerTopic ? MessageProperties.get(properties, TimedMessages.APACHE_RECALL) : null;
+        String uniqueKey = recalled == null
+                ? TimedMessages.property(record, MessageProperties.UNIQUE_KEY)
+                : recalled.substring(recalled.startsWith(target + "+") ? target.length() + 1 : 0);
+        TimerKey key = TimedMessages.apacheKey(due(properties), target, uniqueKey);
+        synchronized (queue) {
+            if (isTimerTopic && recalled == null) {
+                return addApache(key, record, target);
+            }
+            TimerEntry entry = queue.find(key);
+            if (entry == null || entry.isTombstone()) {
+                return false;
+            }
+            remove(key, target);
+            return true;
+        }
+    }
+
+    private boolean addApache(TimerKey first, MessageRecord record, String topic) throws IOException {
+        // Apache RocketMQ appends a long timer again every two days.
+        boolean isRolled = !TimedMessages.property(record, "TIMER_ROLL_TIMES").isEmpty();
+        TimerKey key = first;
+        for (TimerEntry entry = queue.find(key); entry != null; entry = queue.find(key)) {
+            MessageRecord known = TimedMessages.decode(entry.payload());
+            if (isRolled || (known != null && known.physicalOffset() == record.physicalOffset())) {
+                return false;
+            }
+            key = key.next();
+        }
+        hasApacheTimers = true;
+        add(key, record, topic);
+        return true;
+    }
+
+    private static long due(String properties) {
+        return Parking.number(MessageProperties.get(properties, MessageProperties.TIMER_DUE), 0);
+    }
+
+    private static String realTopic(String properties) {
+        return Objects.requireNonNullElse(MessageProperties.get(properties, MessageProperties.REAL_TOPIC), "");
+    }
+
+    private void add(TimerKey key, MessageRecord record, String topic) {
+        byte[] payload = new byte[record.size()];
+        record.bytes().get(payload);
+        queue.add(key, payload);
+        counts.merge(topic, 1L, Long::sum);
+    }
+
+    private void remove(TimerKey key, String topic) {
+        queue.remove(key);
+        claimed.remove(key);
+        if (key.id() >= deleted.getOrDefault(topic, 0L)) {
+            counts.computeIfPresent(topic, (name, count) -> count > 1 ? count - 1 : null);
+        }
+        resetIfEmpty();
+    }
+
+    /** Corrects the counts, in which corrupt timers remain because their topic is unknown. */
+    private void resetIfEmpty() {
+        if (queue.isEmpty()) {
+            counts.clear();
+            deleted.clear();
+            hasApacheTimers = false;
+        }
+    }
+
+    /**
+     * The state record that removes claimed timers without delivering them.
+     *
+     * @param topics for each timer, the topic in which it is counted; empty for none
+     */
+    static byte[] removal(Map<TimerKey, String> topics) {
+        ByteBuffer change = ByteBuffer.allocate(1
+                + topics.values().stream()
+                        .mapToInt(topic -> TimerKey.BYTES + Short.BYTES + topic.getBytes(UTF_8).length)
+                        .sum());
+        change.put((byte) FORMAT);
+        topics.forEach((key, topic) -> {
+            byte[] name = topic.getBytes(UTF_8);
+            key.write(change);
+            change.putShort((short) name.length).put(name);
+        });
+        return change.array();
+    }
+
+    @Override
+    public void apply(ByteBuffer change, long offset) {
+        if (change.get() != FORMAT) {
+            throw new IllegalArgumentException("unknown format of a timer state record; upgrade this broker");
+        }
+        synchronized (queue) {
+            while (change.hasRemaining()) {
+                TimerKey key = TimerKey.read(change);
+                byte[] name = new byte[change.getShort()];
+                change.get(name);
+                remove(key, new String(name, UTF_8));
+            }
+        }
+    }
+
+    /** The topic's timers no longer count. They stay on disk until they are due. */
+    @Override
+    public boolean topicDeleted(String topic, long offset) {
+        synchronized (queue) {
+            boolean hadTimers = counts.remove(topic) != null;
+            if (hadTimers) {
+                deleted.put(topic, offset);
+            }
+            return hadTimers;
+        }
+    }
+
+    /** One batch of unclaimed timers from a key on that are due by a time. */
+    List<Pending> list(TimerKey from, long dueByMillis) throws IOException {
+        List<Pending> batch = new ArrayList<>();
+        long bytes = 0;
+        synchronized (queue) {
+            TimerMerge merge = queue.from(from);
+            while (batch.size() < RemoveTimers.MAX_KEYS && bytes < MAX_BATCH_BYTES) {
+                TimerEntry entry = nextUnclaimed(merge);
+                if (entry == null || entry.key().dueMillis() > dueByMillis) {
+                    break;
+                }
+                MessageRecord record = TimedMessages.decode(entry.payload());
+                batch.add(new Pending(entry.key(), record));
+                bytes += record == null ? 0 : record.size();
+            }
+        }
+        return batch;
+    }
+
+    private @Nullable TimerEntry nextUnclaimed(TimerMerge merge) throws IOException {
+        TimerEntry entry = merge.next();
+        while (entry != null && (entry.isTombstone() || claimed.contains(entry.key()))) {
+            entry = merge.next();
+        }
+        return entry;
+    }
+
+    /** Claims one batch of due timers. */
+    List<Pending> claimDue(long nowMillis) throws IOException {
+        synchronized (queue) {
+            queue.maintain();
+            resetIfEmpty();
+            List<Pending> batch = list(TimerKey.FIRST, nowMillis);
+            batch.forEach(timer -> claimed.add(timer.key));
+            return batch;
+        }
+    }
+
+    /** Claims a timer if it is pending, unclaimed and passes a check; otherwise returns null. */
+    @Nullable
+    Pending claim(TimerKey key, Predicate<@Nullable MessageRecord> check) throws IOException {
+        synchronized (queue) {
+            TimerEntry entry = queue.find(key);
+            if (entry == null || entry.isTombstone()) {
+                return null;
+            }
+            MessageRecord record = TimedMessages.decode(entry.payload());
+            return check.test(record) && claimed.add(key) ? new Pending(key, record) : null;
+        }
+    }
+
+    /** Releases claims for which nothing was appended. */
+    void release(Collection<TimerKey> keys) {
+        synchronized (queue) {
+            keys.forEach(claimed::remove);
+        }
+    }
+
+    void releaseAll() {
+        synchronized (queue) {
+            claimed.clear();
+        }
+    }
+
+    /** The earliest due time of an unclaimed timer; {@link Long#MAX_VALUE} if there is none. */
+    long nextDueMillis() throws IOException {
+        synchronized (queue) {
+            TimerEntry entry = nextUnclaimed(queue.from(TimerKey.FIRST));
+            return entry == null ? Long.MAX_VALUE : entry.key().dueMillis();
+        }
+    }
+
+    boolean isBacklogged() {
+        return queue.isBacklogged();
+    }
+
+    /** The number of pending timers. */
+    public long size() {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The number of pending timers by real topic. */
+    public Map<String, Long> countByTopic() {
+        return Map.copyOf(counts);
+    }
+
+    @Override
+    public Snapshot snapshot() throws IOException {
+        synchronized (queue) {
+            return queue.snapshot(encodeCounts());
+        }
+    }
+
+    @Override
+    public Snapshot export(Path directory) throws IOException {
+        synchronized (queue) {
+            return queue.export(encodeCounts(), directory);
+        }
+    }
+
+    @Override
+    public void install(byte[] snapshot, Path directory) throws IOException {
+        synchronized (queue) {
+            queue.install(decodeCounts(snapshot), directory);
+        }
+    }
+
+    @Override
+    public void restore(byte @Nullable [] snapshot) throws IOException {
+        synchronized (queue) {
+            claimed.clear();
+            queue.restore(snapshot == null ? null : decodeCounts(snapshot));
+            resetIfEmpty();
+            if (snapshot == null) {
+                history.replay(record -> observe(record, TimedMessages.APACHE_TOPIC));
+                if (size() > 0) {
+                    LOG.info("pending timers of Apache RocketMQ imported count=[{}]", size());
+                }
+            }
+        }
+    }
+
+    private byte[] encodeCounts() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeByte(FORMAT);
+        out.writeBoolean(hasApacheTimers);
+        for (Map<String, Long> table : List.of(counts, deleted)) {
+            out.writeInt(table.size());
+            for (Map.Entry<String, Long> topic : table.entrySet()) {
+                out.writeUTF(topic.getKey());
+                out.writeLong(topic.getValue());
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Returns the rest of the snapshot. */
+    private DataInputStream decodeCounts(byte[] snapshot) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
+        if (in.readByte() != FORMAT) {
+            throw new IOException("the snapshot of timers has an unknown format; upgrade this broker");
+        }
+        hasApacheTimers = in.readBoolean();
+        for (Map<String, Long> table : List.of(counts, deleted)) {
+            table.clear();
+            for (int left = in.readInt(); left > 0; left--) {
+                table.put(in.readUTF(), in.readLong());
+            }
+        }
+        return in;
+    }
+
+    @Override
+    public void close() throws IOException {
+        queue.close();
+    }
+}

@@ -1,0 +1,249 @@
+package io.pharos.broker.timer.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.TimerKey;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.RecallHandle;
+import io.pharos.store.Appended;
+import io.pharos.store.StoreRefused;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules and recalls timed messages for all front ends. Thread-safe, and safe to call on an event loop unless a
+ * method says otherwise. Refusals are {@link RequestFailed}, thrown or in the result.
+ */
+public final class Timers {
+    private static final int MAX_RECENT_RECALLS = 10_000;
+
+    /** A system topic by name only. Apache RocketMQ's benchmarks send timed messages to it. */
+    private static final String BENCHMARK_TOPIC = "BenchmarkTest";
+
+    private final TimerTable table;
+    private final Parking parking;
+    private final StateWriter state;
+    private final Supplier<TimerSettings> settings;
+    private final Executor lookups;
+    private final Clock clock;
+
+    /** Answers a recall that a client repeats. Guarded by itself. */
+    private final Set<RecallHandle> recalled = new LinkedHashSet<>();
+
+    /**
+     * Creates the service.
+     *
+     * @param lookups reads timer files
+     */
+    public Timers(
+            TimerTable table,
+            Parking parking,
+            StateWriter state,
+            Supplier<TimerSettings> settings,
+            Executor lookups,
+            Clock clock) {
+        this.table = table;
+        this.parking = parking;
+        this.state = state;
+        this.settings = settings;
+        this.lookups = lookups;
+        this.clock = clock;
+    }
+
+    /** Checks a message's timer properties, and returns its due time; 0 if it is due now. */
+    public long dueMillis(Message message) {
+        long now = clock.wallMillis();
+        long due = TimedMessages.requestedMillis(message.properties(), now);
+        if (due <= now) {
+            return 0;
+        }
+        TimerSettings limits = settings.get();
+        if (!limits.enabled()) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION, "timer messages are forbidden: the broker has timerWheelEnable=false");
+        }
+        if (due - now > TimeUnit.SECONDS.toMillis(limits.maxDelaySeconds())) {
+            throw TimedMessages.illegal("it is due in " + (due - now) + " ms, and timerMaxDelaySec is "
+                    + limits.maxDelaySeconds() + "; choose an earlier time, or raise that key on the broker");
+        }
+        if (parking.topics().isSystem(message.topic()) && !message.topic().equals(BENCHMARK_TOPIC)) {
+            throw TimedMessages.illegal(
+                    "topic[" + message.topic() + "] is a system topic; send it to a topic of your own");
+        }
+        if (MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL) != null) {
+            throw TimedMessages.illegal(
+                    TimedMessages.APACHE_RECALL + " is not supported; recall the message by its handle");
+        }
+        return due;
+    }
+
+    /** Stores a message until it is due. */
+    public CompletableFuture<Appended> schedule(Message message, long dueMillis, boolean wait) {
+        if (table.isBacklogged()) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "timer files cannot be written; check the broker's disk, or send to another broker");
+        }
+        return state.append(TimedMessages.park(message, dueMillis), wait);
+    }
+
+    /** The record to append through the state log for a message whose timer properties were checked earlier. */
+    public Message parkIfTimed(Message message) {
+        long now = clock.wallMillis();
+        long due = TimedMessages.requestedMillis(message.properties(), now);
+        return due > now ? TimedMessages.park(message, due) : message;
+    }
+
+    /** The handle that recalls a stored message. */
+    public String recallHandle(String topic, String uniqueKey, long dueMillis, Appended appended) {
+        return new RecallHandle(
+                        topic, settings.get().brokerName(), dueMillis + 1, uniqueKey, appended.physicalOffset(0))
+                .text();
+    }
+
+    /** Cancels a timed message, and returns its unique key. Success means that it will never be delivered. */
+    public CompletionStage<String> recall(String topic, String handleText) {
+        if (!settings.get().recallEnabled()) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION, "recall failed: the broker has recallMessageEnable=false");
+        }
+        StoreAnswers.checkMaster(parking.store());
+        if (parking.topics().find(topic) == null) {
+            throw new RequestFailed(
+                    ResponseCode.TOPIC_NOT_EXIST, "recall failed: topic " + Quoted.bounded(topic) + " does not exist");
+        }
+        RecallHandle handle;
+        try {
+            handle = RecallHandle.parse(handleText);
+        } catch (IllegalArgumentException malformed) {
+            throw refused(String.valueOf(malformed.getMessage()));
+        }
+        if (!handle.topic().equals(topic)
+                || !handle.brokerName().equals(settings.get().brokerName())) {
+            throw refused("the handle belongs to another topic or broker");
+        }
+        return CompletableFuture.supplyAsync(() -> recall(handle), lookups).thenCompose(Function.identity());
+    }
+
+    private CompletionStage<String> recall(RecallHandle handle) {
+        synchronized (recalled) {
+            if (recalled.contains(handle)) {
+                return CompletableFuture.completedFuture(handle.uniqueKey());
+            }
+        }
+        TimerKey key = handle.timerId() < 0
+                ? TimedMessages.apacheKey(handle.timestamp() - 1, handle.topic(), handle.uniqueKey())
+                : new TimerKey(handle.timestamp() - 1, handle.timerId());
+        TimerTable.Pending timer = claim(
+                key,
+                record -> record != null
+                        && TimedMessages.property(record, MessageProperties.REAL_TOPIC)
+                                .equals(handle.topic())
+                        && TimedMessages.property(record, MessageProperties.UNIQUE_KEY)
+                                .equals(handle.uniqueKey()));
+        if (timer == null) {
+            throw refused("the handle names no pending message; it was delivered, recalled or moved by a drain");
+        }
+        return removeClaimed(Map.of(key, countedTopic(timer.record()))).thenApply(appended -> {
+            synchronized (recalled) {
+                recalled.add(handle);
+                if (recalled.size() > MAX_RECENT_RECALLS) {
+                    recalled.remove(recalled.iterator().next());
+                }
+            }
+            return handle.uniqueKey();
+        });
+    }
+
+    private static RequestFailed refused(String reason) {
+        return new RequestFailed(ResponseCode.ILLEGAL_OPERATION, "recall failed: " + reason);
+    }
+
+    /** One page of deliverable timers. Reads from the disk. */
+    List<ListTimers.Timer> list(TimerKey from) {
+        try {
+            List<ListTimers.Timer> page = new ArrayList<>();
+            for (TimerKey next = from; page.isEmpty(); ) {
+                List<TimerTable.Pending> batch = table.list(next, Long.MAX_VALUE);
+                if (batch.isEmpty()) {
+                    break;
+                }
+                for (TimerTable.Pending timer : batch) {
+                    MessageRecord record = timer.record();
+                    if (record != null && !countedTopic(record).isEmpty()) {
+                        page.add(new ListTimers.Timer(timer.key(), record));
+                    }
+                    next = timer.key().next();
+                }
+            }
+            return page;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Removes those of the timers that are pending, and returns their number. Reads from the disk. */
+    CompletionStage<Integer> remove(List<TimerKey> keys) {
+        StoreAnswers.checkMaster(parking.store());
+        Map<TimerKey, String> topics = new LinkedHashMap<>();
+        try {
+            for (TimerKey key : keys) {
+                TimerTable.Pending timer = claim(key, record -> true);
+                if (timer != null) {
+                    topics.put(key, countedTopic(timer.record()));
+                }
+            }
+        } catch (UncheckedIOException failure) {
+            table.release(topics.keySet());
+            throw failure;
+        }
+        return topics.isEmpty()
+                ? CompletableFuture.completedFuture(0)
+                : removeClaimed(topics).thenApply(appended -> topics.size());
+    }
+
+    private TimerTable.@Nullable Pending claim(TimerKey key, Predicate<@Nullable MessageRecord> check) {
+        try {
+            return table.claim(key, check);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private CompletionStage<Appended> removeClaimed(Map<TimerKey, String> topics) {
+        try {
+            return state.commit(table, TimerTable.removal(topics)).handle(StoreAnswers::outcome);
+        } catch (StoreRefused refused) {
+            table.release(topics.keySet());
+            throw StoreAnswers.of(refused);
+        }
+    }
+
+    /** Empty if the record is corrupt or its topic was deleted. */
+    private String countedTopic(@Nullable MessageRecord record) {
+        String topic = record == null ? "" : TimedMessages.property(record, MessageProperties.REAL_TOPIC);
+        return record == null || parking.isDeleted(topic, record) ? "" : topic;
+    }
+}

@@ -1,0 +1,20 @@
+package io.pharos.broker.transaction.internal;
+
+/** How a transaction ends. */
+public enum Decision {
+    COMMIT("committed"),
+    ROLLBACK("rolled back"),
+
+    /** No producer decided in time. The message goes to {@link HalfMessages#DISCARD_TOPIC}. */
+    DISCARD("discarded");
+
+    private final String participle;
+
+    Decision(String participle) {
+        this.participle = participle;
+    }
+
+    String participle() {
+        return participle;
+    }
+}

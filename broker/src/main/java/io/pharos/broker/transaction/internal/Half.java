@@ -1,0 +1,73 @@
+package io.pharos.broker.transaction.internal;
+
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What the broker keeps in memory of a half message.
+ *
+ * @param position where it is stored
+ * @param immunityMillis the message's own time before the first check; negative if it has none
+ */
+record Half(String id, String group, String topic, Position position, long storeMillis, long immunityMillis) {
+    private static final long MAX_IMMUNITY_SECONDS = Integer.MAX_VALUE;
+
+    /**
+     * The offsets of a half message.
+     *
+     * @param firstQueueOffset differs from {@code queueOffset} if Apache RocketMQ has appended the message again
+     * @param opOffset the end of the op topic when the message was stored
+     */
+    record Position(long physicalOffset, long queueOffset, long firstQueueOffset, long opOffset) {}
+
+    static Half of(MessageRecord record, Map<String, String> properties, long firstQueueOffset, long opOffset) {
+        long immunity = Parking.number(properties.get(MessageProperties.CHECK_IMMUNITY_SECONDS), -1);
+        return new Half(
+                properties.getOrDefault(MessageProperties.UNIQUE_KEY, Long.toString(record.physicalOffset())),
+                properties.getOrDefault(MessageProperties.PRODUCER_GROUP, ""),
+                properties.getOrDefault(MessageProperties.REAL_TOPIC, ""),
+                new Position(record.physicalOffset(), record.queueOffset(), firstQueueOffset, opOffset),
+                record.storeMillis(),
+                immunity < 0 ? -1 : TimeUnit.SECONDS.toMillis(Math.min(immunity, MAX_IMMUNITY_SECONDS)));
+    }
+
+    long physicalOffset() {
+        return position.physicalOffset;
+    }
+
+    long queueOffset() {
+        return position.queueOffset;
+    }
+
+    boolean isReappended() {
+        return position.firstQueueOffset != position.queueOffset;
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeUTF(id);
+        out.writeUTF(group);
+        out.writeUTF(topic);
+        out.writeLong(position.physicalOffset);
+        out.writeLong(position.queueOffset);
+        out.writeLong(position.firstQueueOffset);
+        out.writeLong(position.opOffset);
+        out.writeLong(storeMillis);
+        out.writeLong(immunityMillis);
+    }
+
+    static Half read(DataInputStream in) throws IOException {
+        return new Half(
+                in.readUTF(),
+                in.readUTF(),
+                in.readUTF(),
+                new Position(in.readLong(), in.readLong(), in.readLong(), in.readLong()),
+                in.readLong(),
+                in.readLong());
+    }
+}

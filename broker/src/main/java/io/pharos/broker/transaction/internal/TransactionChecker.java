@@ -1,0 +1,23 @@
+package io.pharos.broker.transaction.internal;
+
+import io.pharos.protocol.message.MessageRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Sends transaction checks to the producers of one front end. */
+@FunctionalInterface
+public interface TransactionChecker {
+    /** A live producer of a group; null if there is none. Must not block. */
+    @Nullable
+    Producer find(String producerGroup, String topic);
+
+    /** Receives transaction checks. */
+    @FunctionalInterface
+    interface Producer {
+        /**
+         * Sends a check. Must not block.
+         *
+         * @param half with its real topic and queue, in memory of its own
+         */
+        void check(String transactionId, MessageRecord half);
+    }
+}

@@ -1,0 +1,176 @@
+package io.pharos.broker.transaction.internal;
+
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.schedule.internal.ScheduledWork;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.Appended;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ObjLongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A master's scheduled work on transactions: it asks producers about undecided ones, discards those that stay
+ * undecided, and writes the op records and offsets from which Apache RocketMQ can resume.
+ */
+public final class TransactionChecks implements ScheduledWork, MasterService {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionChecks.class);
+    private static final long MIN_SCAN_MILLIS = 50;
+    private static final long MAX_SCAN_MILLIS = 1_000;
+
+    /** With the two limits of a step, this paces checks so that a producer's connection keeps up. */
+    private static final long STEP_PAUSE_MILLIS = 50;
+
+    private static final int MAX_STEP_CHECKS = 100;
+    private static final int MAX_STEP_BYTES = 1 << 20;
+
+    /** Keeps an op record near Apache RocketMQ's 4,096 characters. */
+    private static final int OFFSETS_PER_OP = 400;
+
+    private final TransactionTable table;
+    private final Transactions transactions;
+    private final StateWriter state;
+    private final Topics topics;
+    private final ObjLongConsumer<String> progress;
+    private final LogLimiter noise;
+    private final Deque<OpenTransaction> due = new ArrayDeque<>();
+    private long scannedMillis;
+
+    /**
+     * Creates the work.
+     *
+     * @param progress stores the offset of {@link HalfMessages#GROUP} in a topic
+     */
+    public TransactionChecks(
+            TransactionTable table,
+            Transactions transactions,
+            StateWriter state,
+            Topics topics,
+            ObjLongConsumer<String> progress,
+            LogLimiter noise) {
+        this.table = table;
+        this.transactions = transactions;
+        this.state = state;
+        this.topics = topics;
+        this.progress = progress;
+        this.noise = noise;
+    }
+
+    /** Drops the claims of an earlier mastership. Their records are applied or truncated by now. */
+    @Override
+    public synchronized void start() {
+        due.clear();
+        table.select(open -> true, 0, Integer.MAX_VALUE).forEach(open -> open.claim.set(null));
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public synchronized long step(long nowMillis) {
+        TransactionSettings settings = transactions.settings();
+        long period = Math.max(
+                MIN_SCAN_MILLIS,
+                Math.min(MAX_SCAN_MILLIS, Math.min(settings.timeoutMillis(), settings.intervalMillis())));
+        if (Math.abs(nowMillis - scannedMillis) >= period) {
+            scannedMillis = nowMillis;
+            report();
+            if (due.isEmpty()) {
+                due.addAll(table.select(
+                        open -> open.claim.get() == null
+                                && (open.nextCheckMillis(settings) <= nowMillis || isTooOld(open, settings, nowMillis)),
+                        0,
+                        Integer.MAX_VALUE));
+            }
+        }
+        checkSome(settings, nowMillis);
+        return due.isEmpty() ? scannedMillis + period : nowMillis + STEP_PAUSE_MILLIS;
+    }
+
+    /** Writes op records for the transactions that ended without one, and stores the resume offsets. */
+    public synchronized void report() {
+        for (List<Long> ended = table.unreported(0, OFFSETS_PER_OP);
+                !ended.isEmpty();
+                ended = table.unreported(ended.get(ended.size() - 1) + 1, OFFSETS_PER_OP)) {
+            CompletableFuture<Appended> unused = state.append(transactions.op(ended), false);
+        }
+        table.resumeOffsets().forEach(progress::accept);
+    }
+
+    private static boolean isTooOld(OpenTransaction open, TransactionSettings settings, long nowMillis) {
+        return nowMillis - open.half.storeMillis() >= settings.maxAgeMillis();
+    }
+
+    private void checkSome(TransactionSettings settings, long nowMillis) {
+        List<OpenTransaction> asked = new ArrayList<>();
+        int handled = 0;
+        long bytes = 0;
+        while (!due.isEmpty() && handled < MAX_STEP_CHECKS && bytes < MAX_STEP_BYTES) {
+            OpenTransaction open = due.remove();
+            try {
+                int size = handle(open, settings, nowMillis, asked);
+                handled += Integer.signum(size);
+                bytes += size;
+            } catch (RuntimeException failure) {
+                handled++;
+                if (noise.allows()) {
+                    LOG.warn(
+                            "transaction check failed and will be repeated id=[{}] reason=[{}]",
+                            Quoted.bounded(open.half.id()),
+                            failure.toString());
+                }
+            }
+        }
+        if (!asked.isEmpty()) {
+            CompletableFuture<Appended> unused = state.commit(table, TransactionTable.checked(asked, nowMillis));
+        }
+    }
+
+    /** Returns the bytes that it has read or written; 0 if it did nothing. */
+    private int handle(
+            OpenTransaction open, TransactionSettings settings, long nowMillis, List<OpenTransaction> asked) {
+        if (open.claim.get() != null || table.find(open.half.physicalOffset(), null) == null) {
+            return 0;
+        }
+        boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, settings, nowMillis);
+        TransactionChecker.Producer producer = isExhausted ? null : transactions.producerFor(open.half);
+        if (!isExhausted && producer == null) {
+            return 0;
+        }
+        MessageRecord half = transactions.read(open.half);
+        if (producer == null || half == null) {
+            discard(open);
+        } else {
+            producer.check(open.half.id(), HalfMessages.forCheck(half, open.half.topic(), open.checks.count() + 1));
+            asked.add(open);
+        }
+        return half == null ? 1 : half.size();
+    }
+
+    private void discard(OpenTransaction open) {
+        TopicConfig unusedTopic = topics.createForRetry(HalfMessages.DISCARD_TOPIC, 1);
+        CompletionStage<?> unused = transactions
+                .decideNow(open, Decision.DISCARD)
+                .thenRun(() -> {
+                    if (noise.allows()) {
+                        LOG.warn(
+                                "undecided transaction moved to {} id=[{}] topic=[{}] group=[{}] checks=[{}]",
+                                HalfMessages.DISCARD_TOPIC,
+                                Quoted.bounded(open.half.id()),
+                                Quoted.bounded(open.half.topic()),
+                                Quoted.bounded(open.half.group()),
+                                open.checks.count());
+                    }
+                });
+    }
+}

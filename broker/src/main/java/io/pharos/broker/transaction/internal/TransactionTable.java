@@ -1,0 +1,308 @@
+package io.pharos.broker.transaction.internal;
+
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.MessageStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open transactions, derived from the commit log. A half message opens one. The committed message, an op record or
+ * the discarded copy ends it. Apache RocketMQ writes the same records, so its log gives the same table. Thread-safe.
+ */
+public final class TransactionTable implements StateComponent {
+    private static final int FORMAT = 1;
+    private static final int MAX_RECENT = 10_000;
+    private static final int MAX_UNREPORTED = 500_000;
+
+    private final MessageStore store;
+    private final History history;
+    private final NavigableMap<Long, OpenTransaction> byQueueOffset = new TreeMap<>();
+    private final Map<Long, OpenTransaction> byPhysicalOffset = new HashMap<>();
+    private final Map<Long, OpenTransaction> byFirstOffset = new HashMap<>();
+    private final Map<String, OpenTransaction> byId = new HashMap<>();
+
+    /** Queue offsets of ended transactions that no op record lists yet. Only Apache RocketMQ needs those records. */
+    private final NavigableSet<Long> unreported = new TreeSet<>();
+
+    /** Answers repeated requests. Not stored. */
+    private final Map<String, Ended> recent = new LinkedHashMap<>();
+
+    private long halfEnd;
+    private long opEnd;
+    private volatile int size;
+
+    /** A recently ended transaction. */
+    record Ended(Half half, Decision decision) {}
+
+    /** Replays the half and op records that a store had before its first snapshot. */
+    @FunctionalInterface
+    public interface History {
+        void replay(Consumer<MessageRecord> visitor) throws IOException;
+    }
+
+    public TransactionTable(MessageStore store, History history) {
+        this.store = store;
+        this.history = history;
+    }
+
+    @Override
+    public String name() {
+        return "transactions";
+    }
+
+    @Override
+    public synchronized boolean observe(MessageRecord record, String topic) {
+        if (topic.equals(HalfMessages.TOPIC)) {
+            open(record);
+            return true;
+        }
+        if (topic.equals(HalfMessages.OP_TOPIC)) {
+            opEnd = record.queueOffset() + 1;
+            for (long offset : HalfMessages.endedOffsets(record)) {
+                OpenTransaction open = byQueueOffset.getOrDefault(offset, byFirstOffset.get(offset));
+                if (open != null) {
+                    end(open, Decision.ROLLBACK);
+                }
+                unreported.remove(offset);
+            }
+            return true;
+        }
+        boolean isCommit = (record.sysFlag() & SysFlag.TRANSACTION) == SysFlag.COMMIT && record.preparedOffset() >= 0;
+        if (size == 0 || !(isCommit || topic.equals(HalfMessages.DISCARD_TOPIC))) {
+            return false;
+        }
+        return endBy(record, isCommit ? Decision.COMMIT : Decision.DISCARD);
+    }
+
+    private void open(MessageRecord record) {
+        Map<String, String> properties = MessageProperties.parse(record.properties());
+        int checks = (int) Parking.number(properties.get(MessageProperties.CHECK_TIMES), 0);
+        long first = Parking.number(properties.get(HalfMessages.FIRST_OFFSET), record.queueOffset());
+        OpenTransaction earlier = byId.get(properties.get(MessageProperties.UNIQUE_KEY));
+        // Apache RocketMQ appends a half message again for each check.
+        if (earlier != null && (checks > 0 || first != record.queueOffset())) {
+            first = earlier.half.position().firstQueueOffset();
+            remove(earlier);
+        }
+        halfEnd = record.queueOffset() + 1;
+        add(new OpenTransaction(
+                Half.of(record, properties, first, opEnd), new OpenTransaction.Checks(checks, record.storeMillis())));
+    }
+
+    private boolean endBy(MessageRecord record, Decision decision) {
+        String id = MessageProperties.get(record.properties(), MessageProperties.UNIQUE_KEY);
+        OpenTransaction open = find(record.preparedOffset(), id);
+        if (decision == Decision.DISCARD && record.preparedOffset() == 0) {
+            open = byId.get(id);
+        }
+        // The id matters: a retried copy of another committed message has prepared offset 0, which is a valid offset.
+        if (open == null || (id != null && !id.equals(open.half.id()))) {
+            return false;
+        }
+        end(open, decision);
+        unreported.add(open.half.queueOffset());
+        if (unreported.size() > MAX_UNREPORTED) {
+            unreported.pollFirst();
+        }
+        return true;
+    }
+
+    private void add(OpenTransaction open) {
+        byQueueOffset.put(open.half.queueOffset(), open);
+        byPhysicalOffset.put(open.half.physicalOffset(), open);
+        if (open.half.isReappended()) {
+            byFirstOffset.put(open.half.position().firstQueueOffset(), open);
+        }
+        byId.put(open.half.id(), open);
+        size = byQueueOffset.size();
+    }
+
+    private void remove(OpenTransaction open) {
+        byQueueOffset.remove(open.half.queueOffset());
+        byPhysicalOffset.remove(open.half.physicalOffset());
+        byFirstOffset.remove(open.half.position().firstQueueOffset(), open);
+        byId.remove(open.half.id(), open);
+        size = byQueueOffset.size();
+    }
+
+    private void end(OpenTransaction open, Decision decision) {
+        remove(open);
+        recent.put(open.half.id(), new Ended(open.half, decision));
+        if (recent.size() > MAX_RECENT) {
+            recent.remove(recent.keySet().iterator().next());
+        }
+    }
+
+    /** The state record that counts one check for each transaction. */
+    static byte[] checked(List<OpenTransaction> asked, long nowMillis) {
+        ByteBuffer change = ByteBuffer.allocate(1 + Long.BYTES * (1 + asked.size()));
+        change.put((byte) FORMAT).putLong(nowMillis);
+        asked.forEach(open -> change.putLong(open.half.queueOffset()));
+        return change.array();
+    }
+
+    @Override
+    public synchronized void apply(ByteBuffer change, long offset) {
+        if (change.get() != FORMAT) {
+            throw new IllegalArgumentException("unknown format of a transaction state record; upgrade this broker");
+        }
+        long checkedMillis = change.getLong();
+        while (change.hasRemaining()) {
+            OpenTransaction open = byQueueOffset.get(change.getLong());
+            if (open != null) {
+                open.checks = new OpenTransaction.Checks(open.checks.count() + 1, checkedMillis);
+            }
+        }
+    }
+
+    @Override
+    public synchronized boolean topicDeleted(String topic, long offset) {
+        List<OpenTransaction> obsolete = select(open -> open.half.topic().equals(topic), 0, Integer.MAX_VALUE);
+        for (OpenTransaction open : obsolete) {
+            end(open, Decision.ROLLBACK);
+            unreported.add(open.half.queueOffset());
+        }
+        return !obsolete.isEmpty();
+    }
+
+    /** The transaction of a half message, or of its latest copy. */
+    synchronized @Nullable OpenTransaction find(long physicalOffset, @Nullable String id) {
+        OpenTransaction open = byPhysicalOffset.get(physicalOffset);
+        if (open != null) {
+            return open;
+        }
+        OpenTransaction named = byId.get(id);
+        return named != null && named.half.isReappended() ? named : null;
+    }
+
+    /** The latest open transaction with an id. */
+    synchronized @Nullable OpenTransaction find(String id) {
+        OpenTransaction latest = byId.get(id);
+        if (latest != null || byId.size() == size) {
+            return latest;
+        }
+        // A repeated send has opened two transactions with one id.
+        return select(open -> open.half.id().equals(id), 0, 1).stream()
+                .findFirst()
+                .orElse(null);
+    }
+
+    synchronized @Nullable Ended ended(String id) {
+        return recent.get(id);
+    }
+
+    /** Matching transactions from a queue offset on, oldest first. */
+    synchronized List<OpenTransaction> select(Predicate<OpenTransaction> filter, long from, int max) {
+        List<OpenTransaction> selected = new ArrayList<>();
+        for (OpenTransaction open : byQueueOffset.tailMap(from, true).values()) {
+            if (selected.size() == max) {
+                break;
+            }
+            if (filter.test(open)) {
+                selected.add(open);
+            }
+        }
+        return selected;
+    }
+
+    synchronized List<Long> unreported(long from, int max) {
+        return unreported.tailSet(from, true).stream().limit(max).toList();
+    }
+
+    /** The offsets in the half and op topics from which a scan finds all open transactions. */
+    synchronized Map<String, Long> resumeOffsets() {
+        Map.Entry<Long, OpenTransaction> oldest = byQueueOffset.firstEntry();
+        return Map.of(
+                HalfMessages.TOPIC, oldest == null ? halfEnd : oldest.getKey(),
+                HalfMessages.OP_TOPIC,
+                        oldest == null
+                                ? opEnd
+                                : oldest.getValue().half.position().opOffset());
+    }
+
+    /** The number of open transactions. */
+    public int size() {
+        return size;
+    }
+
+    /** The number of open transactions by real topic. */
+    public synchronized Map<String, Long> countByTopic() {
+        return byQueueOffset.values().stream()
+                .collect(Collectors.groupingBy(open -> open.half.topic(), Collectors.counting()));
+    }
+
+    @Override
+    public synchronized Snapshot snapshot() {
+        List<OpenTransaction> all = byQueueOffset.values().stream()
+                .map(open -> new OpenTransaction(open.half, open.checks))
+                .toList();
+        long[] ended = unreported.stream().mapToLong(Long::longValue).toArray();
+        long halves = halfEnd;
+        long ops = opEnd;
+        return () -> {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            DataOutputStream out = new DataOutputStream(bytes);
+            out.writeByte(FORMAT);
+            out.writeLong(halves);
+            out.writeLong(ops);
+            out.writeInt(all.size());
+            for (OpenTransaction open : all) {
+                open.half.write(out);
+                out.writeInt(open.checks.count());
+                out.writeLong(open.checks.lastMillis());
+            }
+            out.writeInt(ended.length);
+            for (long offset : ended) {
+                out.writeLong(offset);
+            }
+            return bytes.toByteArray();
+        };
+    }
+
+    @Override
+    public synchronized void restore(byte @Nullable [] snapshot) throws IOException {
+        List.copyOf(byQueueOffset.values()).forEach(this::remove);
+        unreported.clear();
+        recent.clear();
+        if (snapshot == null) {
+            opEnd = 0;
+            history.replay(record -> observe(record, record.topic()));
+            halfEnd = store.maxOffset(HalfMessages.TOPIC, 0);
+            opEnd = store.maxOffset(HalfMessages.OP_TOPIC, 0);
+            return;
+        }
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
+        if (in.readByte() != FORMAT) {
+            throw new IOException("the snapshot of transactions has an unknown format; upgrade this broker");
+        }
+        halfEnd = in.readLong();
+        opEnd = in.readLong();
+        for (int left = in.readInt(); left > 0; left--) {
+            add(new OpenTransaction(Half.read(in), new OpenTransaction.Checks(in.readInt(), in.readLong())));
+        }
+        for (int left = in.readInt(); left > 0; left--) {
+            unreported.add(in.readLong());
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Transactional messages: half messages, decisions and transaction checks. */
+@NullMarked
+package io.pharos.broker.transaction.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,162 @@
+package io.pharos.broker;
+
+import static io.pharos.broker.DeferredRig.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.RecallHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TimedMessageTest {
+    private static final String PENDING = "timerCongestNum";
+    private static final Duration YEAR = Duration.ofDays(365);
+
+    @TempDir
+    Path folder;
+
+    private DeferredRig rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        rig = new DeferredRig(folder, "timerMaxDelaySec", Long.toString(YEAR.toSeconds()));
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    private Command recall(String topic, @Nullable String handle) throws Exception {
+        return rig.ask(new RecallMessage("", topic, Objects.requireNonNull(handle)));
+    }
+
+    @Test
+    void messagesArriveInTheOrderOfTheirTimesAndNeverEarly() throws Exception {
+        long start = rig.now();
+        rig.send("fourth", "TIMER_DELAY_SEC=7200", "TIMER_DELAY_MS=1");
+        rig.send("second", "TIMER_DELIVER_MS=" + (start + 3_600_000), "TAGS=paid");
+        rig.send("third", "TIMER_DELIVER_MS=" + (start + 3_600_000));
+        assertThat(rig.send("past", "TIMER_DELIVER_MS=5").recallHandle()).isNull();
+        rig.send("first", "TIMER_DELAY_MS=333");
+        rig.awaitBodies(TOPIC, "past", "first");
+        rig.advance(Duration.ofHours(1));
+        rig.awaitBodies(TOPIC, "past", "first", "second", "third");
+        rig.advance(Duration.ofHours(1));
+        rig.awaitBodies(TOPIC, "past", "first", "second", "third", "fourth");
+
+        List<MessageRecord> records = rig.records(TOPIC);
+        assertThat(records.get(1).storeMillis()).isGreaterThanOrEqualTo(start + 333);
+        assertThat(MessageProperties.parse(records.get(2).properties()))
+                .containsEntry("TAGS", "paid")
+                .doesNotContainKey("REAL_TOPIC");
+        await().until(() -> rig.stat(PENDING) == 0);
+    }
+
+    @Test
+    void aTimerOutlastsItsCommitLogSegment() throws Exception {
+        rig.send("next-year", "TIMER_DELAY_SEC=" + YEAR.toSeconds());
+        for (int i = 0; i < 80; i++) {
+            rig.trySend("Filler", "x".repeat(15_000));
+        }
+        Broker.LeftBehind left = rig.restart(() -> {
+            Files.delete(folder.resolve("commitlog/00000000000000000000"));
+            return null;
+        });
+        assertThat(left.sentence()).contains("1 timed messages", "pharos drain --handover");
+        assertThat(rig.stat(PENDING)).isOne();
+
+        rig.advance(YEAR);
+
+        rig.awaitBodies(TOPIC, "next-year");
+    }
+
+    @Test
+    void onlyTheGenuineHandleOfAPendingMessageRecallsIt() throws Exception {
+        String early = rig.send("recalled-early", "TIMER_DELAY_SEC=3600").recallHandle();
+        String late = rig.send("recalled-late", "TIMER_DELAY_SEC=3600").recallHandle();
+        String kept = rig.send("kept", "TIMER_DELAY_SEC=3600").recallHandle();
+        rig.trySend("Other", "other");
+        RecallHandle real = RecallHandle.parse(Objects.requireNonNull(kept));
+        for (RecallHandle forged : List.of(
+                new RecallHandle(TOPIC, "b", real.timestamp(), "guess", real.timerId()),
+                new RecallHandle(TOPIC, "b", real.timestamp() + 1, "kept", real.timerId()),
+                new RecallHandle(TOPIC, "b", real.timestamp(), "kept", -1),
+                new RecallHandle(TOPIC, "other", real.timestamp(), "kept", real.timerId()),
+                new RecallHandle("Other", "b", real.timestamp(), "kept", real.timerId()))) {
+            assertThat(recall(forged.topic(), forged.text()).code())
+                    .as("%s", forged)
+                    .isEqualTo(ResponseCode.ILLEGAL_OPERATION);
+        }
+        assertThat(recall(TOPIC, "not a handle").remark()).contains("invalid");
+        assertThat(recall("Other", kept).remark()).contains("another topic");
+
+        assertThat(recall(TOPIC, early).code()).isZero();
+        assertThat(recall(TOPIC, early).code()).isZero();
+        rig.restart(() -> null);
+        assertThat(recall(TOPIC, late).code()).isZero();
+        rig.restart(() -> null);
+        assertThat(rig.stat(PENDING)).isOne();
+        rig.advance(Duration.ofHours(1));
+
+        rig.awaitBodies(TOPIC, "kept");
+        assertThat(recall(TOPIC, kept).remark()).contains("no pending message");
+    }
+
+    @Test
+    void badTimersAreRefusedWithTheirReason() throws Exception {
+        Map<String, String> reasons = Map.of(
+                "TIMER_DELAY_SEC=" + (YEAR.toSeconds() + 1),
+                "timerMaxDelaySec is 31536000",
+                "TIMER_DELAY_SEC=" + Long.MAX_VALUE,
+                "timerMaxDelaySec",
+                "TIMER_DELIVER_MS=" + Long.MAX_VALUE,
+                "timerMaxDelaySec",
+                "TIMER_DELAY_MS=soon",
+                "whole number");
+        for (Map.Entry<String, String> bad : reasons.entrySet()) {
+            Command response = rig.trySend(TOPIC, "bad", bad.getKey());
+            assertThat(response.code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
+            assertThat(response.remark()).contains(bad.getValue());
+        }
+        assertThat(rig.trySend("TBW102", "bad", "TIMER_DELAY_SEC=5").remark()).contains("system topic");
+        assertThat(rig.trySend(TimedMessages.TOPIC, "bad", "TIMER_OUT_MS=5").remark())
+                .contains("forbidden");
+        assertThat(rig.ask(new RemoveTimers(List.of())).remark()).contains("read-only");
+        assertThat(rig.stat(PENDING)).isZero();
+    }
+
+    @Test
+    void corruptAndOrphanedTimersStopNoOthers() throws Exception {
+        rig.send("corrupt-body", "TIMER_DELAY_SEC=3600");
+        rig.trySend("Deleted", "orphan", "TIMER_DELAY_SEC=3600");
+        rig.send("intact", "TIMER_DELAY_SEC=3600");
+        rig.ask(new DeleteTopicInBroker("Deleted"));
+        rig.trySend("Deleted", "successor", "TIMER_DELAY_SEC=3600");
+        rig.restart(() -> DeferredRig.corrupt(folder.resolve("timers"), "corrupt-body"));
+        assertThat(rig.stat(PENDING)).isEqualTo(3);
+
+        rig.advance(Duration.ofHours(1));
+
+        rig.awaitBodies(TOPIC, "intact");
+        rig.awaitBodies("Deleted", "successor");
+        await().until(() -> rig.stat(PENDING) == 0);
+    }
+}
