@@ -14,6 +14,7 @@ import io.pharos.app.internal.drain.UndrainCommand;
 import io.pharos.app.internal.group.GroupCommand;
 import io.pharos.app.internal.message.DlqCommand;
 import io.pharos.app.internal.message.MessageCommand;
+import io.pharos.app.internal.message.TransactionCommand;
 import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
 import io.pharos.app.internal.messaging.ProduceCommand;
@@ -95,6 +96,7 @@ public final class Main {
         commands.put("group", GroupCommand::new);
         commands.put("message", MessageCommand::new);
         commands.put("dlq", DlqCommand::new);
+        commands.put("transaction", TransactionCommand::new);
         commands.put("cluster", ClusterCommand::new);
         commands.put("doctor", DoctorCommand::new);
         commands.put("drain", DrainCommand::new);

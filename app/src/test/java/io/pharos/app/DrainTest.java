@@ -161,7 +161,7 @@ class DrainTest {
                 .forEach(i -> send(old, "orders", "m" + i, "DELAY=" + TWO_HOURS, "UNIQ_KEY=U" + i, "TAGS=paid"));
         TestCluster.sendBack(old, "billing", send(old, "orders", "retry", "UNIQ_KEY=U70", "TAGS=paid"), TWO_HOURS);
         old.commit("billing", "orders", 0, 1);
-        BrokerClient fresh = replacement("messageDelayLevel=1h 3h 5h");
+        BrokerClient fresh = replacement("messageDelayLevel=1h 3h 5h", "timerWheelEnable=false");
         assertThat(settle(drain(false)).blockers()).extracting(Blocker::count).containsExactly(71L);
 
         DrainStatus status = settle(drain(true));
@@ -192,7 +192,7 @@ class DrainTest {
         send(old, "orders", "early", "DELAY=" + TWO_HOURS);
         send(old, "orders", "small", "DELAY=17");
         send(old, "orders", "large".repeat(100), "DELAY=17");
-        BrokerClient fresh = replacement("messageDelayLevel=1h", "maxMessageSize=100");
+        BrokerClient fresh = replacement("messageDelayLevel=1h", "timerWheelEnable=false", "maxMessageSize=100");
 
         DrainStatus status = settle(drain(true));
 

@@ -50,7 +50,7 @@ class MessagingCommandsTest {
         cluster.ok("topic create Orders");
         assertThat(cluster.fails("consume Ordres")).contains("Orders");
         assertThat(cluster.expect(2, "produce a.b x").err()).contains("may only have");
-        assertThat(cluster.expect(2, "produce Orders x --delay 7s").err()).contains("1s, 5s, 10s");
+        assertThat(cluster.expect(2, "produce Orders x --delay soon").err()).contains("not a duration");
         assertThat(cluster.expect(2, "perf produce --topic Orders --size 0").err())
                 .contains("--size");
     }

@@ -7,6 +7,8 @@ import io.pharos.client.internal.Arguments;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +18,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A message to send. Immutable: each {@code with} method returns a copy. Invalid values throw {@link InvalidArgumentException}. */
 public final class Message {
+    private static final Duration MAX_DELAY = Duration.ofDays(3_653);
+    private static final Instant MAX_TIME = Instant.parse("+10000-01-01T00:00:00Z");
+
     private final String topic;
     private final byte[] body;
     private final @Nullable String tag;
     private final List<String> keys;
     private final Map<String, String> properties;
     private final @Nullable String orderingKey;
-    private final int delayLevel;
+    private final Timing timing;
+
+    /** At most one member is set. */
+    private record Timing(
+            int level, @Nullable Duration delay, @Nullable Instant time) {
+        static final Timing NOW = new Timing(0, null, null);
+    }
 
     private Message(
             String topic,
@@ -31,14 +42,14 @@ public final class Message {
             List<String> keys,
             Map<String, String> properties,
             @Nullable String orderingKey,
-            int delayLevel) {
+            Timing timing) {
         this.topic = topic;
         this.body = body;
         this.tag = tag;
         this.keys = keys;
         this.properties = properties;
         this.orderingKey = orderingKey;
-        this.delayLevel = delayLevel;
+        this.timing = timing;
     }
 
     /** A message with a copy of the bytes as its body. */
@@ -53,7 +64,7 @@ public final class Message {
 
     private static Message owning(String topic, byte[] body) {
         Arguments.require(body.length > 0, "the body is empty, which brokers reject; send at least one byte");
-        return new Message(Arguments.topic(topic), body, null, List.of(), Map.of(), null, 0);
+        return new Message(Arguments.topic(topic), body, null, List.of(), Map.of(), null, Timing.NOW);
     }
 
     /** Sets the tag that consumers filter by. */
@@ -62,7 +73,7 @@ public final class Message {
         Arguments.require(
                 !value.contains("||") && value.equals(value.trim()),
                 "no subscription can match a tag with '||' or surrounding spaces; remove them");
-        return new Message(topic, body, value, keys, properties, orderingKey, delayLevel);
+        return new Message(topic, body, value, keys, properties, orderingKey, timing);
     }
 
     /** Sets the keys that the message can be looked up by. They do not affect order. */
@@ -73,7 +84,7 @@ public final class Message {
                     key.indexOf(' ') < 0,
                     "a key cannot contain a space, which separates keys; pass several keys instead");
         }
-        return new Message(topic, body, tag, List.of(values), properties, orderingKey, delayLevel);
+        return new Message(topic, body, tag, List.of(values), properties, orderingKey, timing);
     }
 
     /** Adds or replaces an application property. */
@@ -85,19 +96,34 @@ public final class Message {
         }
         Map<String, String> all = new LinkedHashMap<>(properties);
         all.put(name, value);
-        return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), orderingKey, delayLevel);
+        return new Message(topic, body, tag, keys, Collections.unmodifiableMap(all), orderingKey, timing);
     }
 
     /** Messages of one producer with the same ordering key go to one queue, in the order of the send calls. */
     public Message withOrderingKey(String value) {
         checkText("ordering key", value);
-        return new Message(topic, body, tag, keys, properties, value, delayLevel);
+        return new Message(topic, body, tag, keys, properties, value, timing);
     }
 
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
-        return new Message(topic, body, tag, keys, properties, orderingKey, level);
+        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(level, null, null));
+    }
+
+    /** Delays delivery by any time up to the broker's {@code timerMaxDelaySec}. Replaces a delay level or a delivery time. */
+    public Message withDelay(Duration delay) {
+        Arguments.require(
+                !delay.isNegative() && delay.compareTo(MAX_DELAY) <= 0, "the delay must be between 0 and 10 years");
+        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(0, delay, null));
+    }
+
+    /** Delivers at a time on the broker's clock; at once if it has passed. Replaces a delay level or a delay. */
+    public Message withDeliveryTime(Instant time) {
+        Arguments.require(
+                !time.isBefore(Instant.EPOCH) && time.isBefore(MAX_TIME),
+                "the delivery time must be in the years 1970 to 9999");
+        return new Message(topic, body, tag, keys, properties, orderingKey, new Timing(0, null, time));
     }
 
     public String topic() {
@@ -131,7 +157,15 @@ public final class Message {
     }
 
     public int delayLevel() {
-        return delayLevel;
+        return timing.level;
+    }
+
+    public Optional<Duration> delay() {
+        return Optional.ofNullable(timing.delay);
+    }
+
+    public Optional<Instant> deliveryTime() {
+        return Optional.ofNullable(timing.time);
     }
 
     @Override

@@ -55,6 +55,7 @@ public interface ReceivedMessage {
     default Map<String, String> properties() {
         Map<String, String> own = new LinkedHashMap<>(allProperties());
         own.keySet().removeAll(SystemProperties.NAMES);
+        own.keySet().removeAll(SystemProperties.ADDED);
         return Collections.unmodifiableMap(own);
     }
 

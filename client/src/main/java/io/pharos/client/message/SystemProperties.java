@@ -33,5 +33,9 @@ final class SystemProperties {
             "INNER_BASE",
             "__SHARDINGKEY");
 
+    /** Brokers add these to timed and transactional messages. */
+    static final Set<String> ADDED = Set.of(
+            "TIMER_OUT_MS", "TIMER_ENQUEUE_MS", "TIMER_DEQUEUE_MS", "__transactionId__", "TRANSACTION_CHECK_TIMES");
+
     private SystemProperties() {}
 }

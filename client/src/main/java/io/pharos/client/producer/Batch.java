@@ -80,7 +80,12 @@ final class Batch {
             PendingSend send = sends.get(i);
             if (!send.finished) {
                 send.receipt = new SendReceipt(
-                        send.message.id(), stored, send.message.delayed() ? -1 : response.queueOffset() + i);
+                        send.message.id(),
+                        stored,
+                        send.message.delayed() ? -1 : response.queueOffset() + i,
+                        response.recallHandle());
+                send.response = response;
+                send.storedAt = broker.address;
                 acknowledged.add(send);
             }
         }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param properties UTF-8
  * @param body compressed as {@code sysFlag} says
+ * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
  * @param orderingHash the hash of the ordering key; null for an unordered message
  */
 record EncodedMessage(

@@ -7,6 +7,7 @@ import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.BodyCodec;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
 import java.nio.ByteBuffer;
 import java.time.ZoneId;
 
@@ -14,6 +15,8 @@ import java.time.ZoneId;
 final class MessageEncoder {
     /** Leaves space for the properties that brokers add when they store or retry a message. */
     private static final int MAX_PROPERTY_BYTES = MessageProperties.MAX_BYTES - 1024;
+
+    private static final int ALMOST_A_MILLI = 999_999;
 
     private final ProducerSettings settings;
     private final Clock clock;
@@ -31,7 +34,7 @@ final class MessageEncoder {
         };
     }
 
-    EncodedMessage encode(Message message) {
+    EncodedMessage encode(Message message, boolean half) {
         ByteBuffer body = message.bodyBuffer();
         if (body.remaining() > settings.maxMessageBytes()) {
             throw new InvalidArgumentException(
@@ -50,15 +53,21 @@ final class MessageEncoder {
         String id = ids.next(now);
         return new EncodedMessage(
                 id,
-                properties(message, id),
+                properties(message, id, half),
                 body,
-                sysFlag,
+                half ? sysFlag | SysFlag.PREPARED : sysFlag,
                 now,
-                message.delayLevel() > 0,
+                half || isDelayed(message),
                 message.orderingKey().map(String::hashCode).orElse(null));
     }
 
-    private static ByteBuffer properties(Message message, String id) {
+    static boolean isDelayed(Message message) {
+        return message.delayLevel() > 0
+                || message.delay().isPresent()
+                || message.deliveryTime().isPresent();
+    }
+
+    private ByteBuffer properties(Message message, String id, boolean half) {
         StringBuilder text = new StringBuilder(64);
         MessageProperties.append(text, MessageProperties.UNIQUE_KEY, id);
         message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
@@ -68,6 +77,21 @@ final class MessageEncoder {
         }
         if (message.delayLevel() > 0) {
             MessageProperties.append(text, MessageProperties.DELAY, Integer.toString(message.delayLevel()));
+        }
+        // Rounded up, so that the message is never early.
+        message.delay()
+                .ifPresent(delay -> MessageProperties.append(
+                        text,
+                        MessageProperties.TIMER_DELAY_MILLIS,
+                        Long.toString(delay.plusNanos(ALMOST_A_MILLI).toMillis())));
+        message.deliveryTime()
+                .ifPresent(time -> MessageProperties.append(
+                        text,
+                        MessageProperties.TIMER_DELIVER_MILLIS,
+                        Long.toString(time.plusNanos(ALMOST_A_MILLI).toEpochMilli())));
+        if (half) {
+            MessageProperties.append(text, MessageProperties.HALF, "true");
+            MessageProperties.append(text, MessageProperties.PRODUCER_GROUP, settings.group());
         }
         message.properties().forEach((name, value) -> MessageProperties.append(text, name, value));
         byte[] bytes = text.toString().getBytes(UTF_8);

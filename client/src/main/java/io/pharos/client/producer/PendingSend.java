@@ -2,6 +2,7 @@ package io.pharos.client.producer;
 
 import io.pharos.client.error.PharosException;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.protocol.broker.SendMessage;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,12 @@ final class PendingSend {
 
     @Nullable
     SendReceipt receipt;
+
+    SendMessage.@Nullable Answer response;
+
+    /** The address of the broker that sent the response. */
+    @Nullable
+    String storedAt;
 
     @Nullable
     PharosException failure;

@@ -1,7 +1,9 @@
 package io.pharos.client.producer;
 
 import io.pharos.base.Scheduler;
+import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.PharosException;
+import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Guard;
@@ -9,17 +11,25 @@ import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Rpc;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.RecallHandle;
+import io.pharos.protocol.message.SysFlag;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +52,14 @@ public final class Producer implements AutoCloseable {
     private final Heartbeats heartbeats;
     private final Scheduler.Cancellation heartbeatTimer;
     private final LogLimiter oneWayFailures;
+    private final Masters masters;
+    private final @Nullable TransactionChecks checks;
 
-    Producer(ClientContext context, ProducerSettings settings) {
+    Producer(
+            ClientContext context,
+            ProducerSettings settings,
+            @Nullable TransactionChecker checker,
+            List<String> checkedTopics) {
         this.context = context;
         this.settings = settings;
         encoder = new MessageEncoder(settings, context.clock());
@@ -51,7 +67,14 @@ public final class Producer implements AutoCloseable {
         completions = new Completions(buffer);
         oneWayFailures = new LogLimiter(context.clock(), "failed one-way sends", Duration.ofSeconds(10), 5);
         heartbeatGuard = new Guard(context.scheduler());
-        rpc = context.network().open("pharos-producer", RequestTable.builder().build(), this::disconnected);
+        masters = new Masters(context);
+        checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters);
+        RequestTable.Builder handlers = RequestTable.builder();
+        if (checks != null) {
+            checks.enter(handlers, this::rpc);
+        }
+        rpc = context.network().open("pharos-producer", handlers.build(), this::disconnected);
+        checkedTopics.forEach(this::track);
         HeartBeatBody body = new HeartBeatBody(
                 context.newClientId(), new TreeSet<>(Set.of(settings.group())), new TreeMap<>(), 0, false);
         heartbeats = new Heartbeats(
@@ -97,6 +120,61 @@ public final class Producer implements AutoCloseable {
         });
     }
 
+    /**
+     * Stores a half message, and waits for the broker. Run the local transaction next, then commit or roll back.
+     *
+     * @throws PharosException as {@link #send}
+     * @throws IllegalStateException if the producer has no {@link ProducerBuilder#transactionChecker}
+     */
+    public Transaction prepare(Message message) {
+        if (checks == null) {
+            throw new IllegalStateException("transactions need a checker; set ProducerBuilder.transactionChecker");
+        }
+        Arguments.require(
+                !MessageEncoder.isDelayed(message), "a transactional message cannot be delayed; remove the delay");
+        track(message.topic());
+        PendingSend send = enqueue(message, true, true);
+        SendReceipt receipt = Futures.join(send.future);
+        SendMessage.Answer half = Objects.requireNonNull(send.response);
+        String topic = context.namespace().wrap(message.topic());
+        String storedAt = Objects.requireNonNull(send.storedAt);
+        long physicalOffset = MessageId.parse(half.msgId()).physicalOffset();
+        return new Transaction(
+                receipt,
+                commit -> rpc.callChecked(
+                        masters.known(topic, receipt.queue().brokerName()).orElse(storedAt),
+                        new EndTransaction(
+                                topic,
+                                settings.group(),
+                                half.queueOffset(),
+                                physicalOffset,
+                                commit ? SysFlag.COMMIT : SysFlag.ROLLBACK,
+                                false,
+                                receipt.messageId()),
+                        context.requestTimeout()));
+    }
+
+    /**
+     * Cancels a timed message before it is due. Any producer may do so.
+     *
+     * @param handle {@link SendReceipt#recallHandle()}
+     * @return the id of the recalled message
+     * @throws PharosException if the message is no longer pending, or its broker is unreachable
+     */
+    public String recall(String handle) {
+        buffer.checkOpen();
+        RecallHandle parsed;
+        try {
+            parsed = RecallHandle.parse(handle);
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidArgumentException(String.valueOf(malformed.getMessage()), malformed);
+        }
+        RecallMessage request = new RecallMessage(settings.group(), Arguments.topic(parsed.topic()), handle);
+        return Futures.join(masters.find(parsed.topic(), parsed.brokerName())
+                .thenCompose(address -> rpc.callChecked(address, request, context.requestTimeout()))
+                .thenApply(response -> parsed.uniqueKey()));
+    }
+
     /** Waits until every earlier send has succeeded or failed, and its callbacks have run. */
     public void flush() {
         checkNotInCallback();
@@ -120,22 +198,40 @@ public final class Producer implements AutoCloseable {
             heartbeatTimer.cancel();
             topics.values().forEach(TopicSender::close);
             heartbeatGuard.get(heartbeats::stop).join();
+            masters.close();
+            if (checks != null) {
+                checks.close();
+            }
             rpc.close();
             completions.close();
             context.children().remove(this);
         }
     }
 
+    private Rpc rpc() {
+        return rpc;
+    }
+
+    /** Keeps the producer registered at the topic's masters, so that they can send checks. */
+    private void track(String topic) {
+        buffer.checkOpen();
+        CompletableFuture<?> unused = masters.watch(context.namespace().wrap(topic));
+    }
+
     private CompletableFuture<SendReceipt> submit(Message message, boolean synchronous) {
+        return enqueue(message, synchronous, false).future;
+    }
+
+    private PendingSend enqueue(Message message, boolean synchronous, boolean half) {
         try {
             buffer.checkOpen();
             long timeoutNanos = settings.sendTimeout().toNanos();
-            PendingSend send =
-                    new PendingSend(encoder.encode(message), context.clock().monotonicNanos(), synchronous);
+            PendingSend send = new PendingSend(
+                    encoder.encode(message, half), context.clock().monotonicNanos(), synchronous);
             TopicSender sender = senderOf(message.topic());
             buffer.acquire(send, completions.isCallbackThread() ? 0 : timeoutNanos);
             sender.add(send);
-            return send.future;
+            return send;
         } catch (PharosException rejected) {
             context.metrics().sendFailed(message.topic(), 1);
             throw rejected;
@@ -150,9 +246,9 @@ public final class Producer implements AutoCloseable {
     }
 
     private void sendHeartbeats() {
-        Set<String> masters = new HashSet<>();
-        topics.values().forEach(topic -> masters.addAll(topic.masters()));
-        heartbeats.update(masters);
+        Set<String> addresses = masters.addresses();
+        topics.values().forEach(topic -> addresses.addAll(topic.masters()));
+        heartbeats.update(addresses);
     }
 
     private void disconnected(String address) {

@@ -5,14 +5,19 @@ import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.message.Compression;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Settings of a {@link Producer}. Not thread-safe. Invalid values throw {@link InvalidArgumentException}. */
 public final class ProducerBuilder {
     /** Leaves space for the header in a frame of 16 MiB. */
     private static final int MAX_BODY_BYTES = (16 << 20) - (128 << 10);
 
+    private static final String DEFAULT_GROUP = "pharos-producer";
+
     private final ClientContext context;
-    private String group = "pharos-producer";
+    private String group = DEFAULT_GROUP;
     private Duration sendTimeout = Duration.ofSeconds(10);
     private int bufferBytes = 32 << 20;
     private int maxMessageBytes = 4 << 20;
@@ -20,6 +25,8 @@ public final class ProducerBuilder {
     private Compression compression = Compression.NONE;
     private int compressFromBytes;
     private boolean autoCreateTopics = true;
+    private @Nullable TransactionChecker checker;
+    private List<String> checkedTopics = List.of();
 
     /** Internal; applications call {@code PharosClient.producer()}. */
     public ProducerBuilder(ClientContext context) {
@@ -74,9 +81,23 @@ public final class ProducerBuilder {
         return this;
     }
 
-    /** Creates the producer, without contacting a server. */
+    /**
+     * Allows {@link Producer#prepare}. The producer needs a {@link #group} that only this application uses.
+     *
+     * @param topics the producer registers at their brokers at its start, so that it receives checks after a restart
+     */
+    public ProducerBuilder transactionChecker(TransactionChecker value, String... topics) {
+        checkedTopics = Stream.of(topics).map(Arguments::topic).toList();
+        checker = value;
+        return this;
+    }
+
+    /** Creates the producer, without waiting for a server. */
     public Producer start() {
         context.children().checkOpen();
+        Arguments.require(
+                checker == null || !group.equals(DEFAULT_GROUP),
+                "a transactional producer needs its own group, because brokers ask any producer of the group; set group()");
         Producer producer = new Producer(
                 context,
                 new ProducerSettings(
@@ -87,7 +108,9 @@ public final class ProducerBuilder {
                         maxBatchBytes,
                         compression,
                         compressFromBytes,
-                        autoCreateTopics));
+                        autoCreateTopics),
+                checker,
+                checkedTopics);
         context.children().addProducer(producer, producer::close);
         return producer;
     }

@@ -30,6 +30,7 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.protocol.route.TopicConfig;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -93,6 +94,14 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     public BrokerRuntime runtime() {
         return new BrokerRuntime(new KeyValues(
                 name(), read(new GetBrokerRuntimeInfo(), KvTable::decode).table()));
+    }
+
+    /** The longest timer that the broker accepts; zero if it has no timers. Apache RocketMQ 4 would deliver them at once. */
+    public Duration maxTimerDelay() {
+        KeyValues config = config();
+        BrokerRuntime runtime = runtime();
+        boolean hasTimers = config.isTrue("timerWheelEnable") && (runtime.listsDeferred() || !runtime.supportsDrain());
+        return hasTimers ? Duration.ofSeconds(config.number("timerMaxDelaySec")) : Duration.ZERO;
     }
 
     /** The members of a group; empty if it is offline. */

@@ -10,12 +10,23 @@ import org.jspecify.annotations.Nullable;
 /** A broker's runtime statistics. */
 public record BrokerRuntime(KeyValues stats) {
     private static final String ENFORCED_PERMISSION = "pharosEnforcedPermission";
+    private static final String OPEN_TRANSACTIONS = "pharosOpenTransactions";
     private static final Pattern UPTIME =
             Pattern.compile("\\[ ([\\d,]+) days, (\\d+) hours, (\\d+) minutes, (\\d+) seconds ]");
 
     /** Whether the broker, when read-only, rejects producers, accepts send-backs and can skip delayed messages. */
     public boolean supportsDrain() {
         return stats.has(ENFORCED_PERMISSION);
+    }
+
+    /** Whether the broker can list and release its open transactions and pending timers. */
+    public boolean listsDeferred() {
+        return stats.has(OPEN_TRANSACTIONS);
+    }
+
+    /** Only if the broker {@link #listsDeferred}. */
+    public long openTransactions() {
+        return stats.number(OPEN_TRANSACTIONS);
     }
 
     /** Whether the broker is known to reject every producer now. */

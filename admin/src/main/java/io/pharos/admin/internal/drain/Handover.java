@@ -11,7 +11,10 @@ import io.pharos.admin.internal.message.Resender;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -26,10 +29,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Moves pending delayed messages to other brokers. A message is released on the draining broker only after another
+ * Moves pending delayed and timed messages to other brokers. A message is released on the draining broker only after another
  * broker has stored it, so an interruption can duplicate one batch but loses nothing.
  */
 final class Handover {
@@ -43,6 +48,8 @@ final class Handover {
     private final Clock clock;
     private final Map<BrokerClient, DelayLevels> targetLevels = new ConcurrentHashMap<>();
 
+    private final Map<BrokerClient, Duration> targetTimerLimits = new ConcurrentHashMap<>();
+
     /** Physical offsets of messages that are copied but not yet released, so that a retry does not copy them again. */
     private final Set<Long> copied = ConcurrentHashMap.newKeySet();
 
@@ -53,7 +60,11 @@ final class Handover {
     private final AtomicLong maxLateMillis = new AtomicLong();
     private boolean markerGroupExists;
 
-    private record Sent(Resender.Copy copy, Duration delay) {}
+    /** Where the next time slice resumes, so that timers without a target do not hold up the others. */
+    private TimerKey nextTimer = TimerKey.FIRST;
+
+    /** A copy, and the delay of its level; null if it has the original's due time. */
+    private record Sent(Resender.Copy copy, @Nullable Duration delay) {}
 
     Handover(BrokerClient source) {
         this.source = source;
@@ -72,6 +83,7 @@ final class Handover {
     List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
         targetLevels.clear();
+        targetTimerLimits.clear();
         List<String> problems = new ArrayList<>();
         for (DelayQueue queue : snapshot.delayQueues()) {
             if (queue.pending() > 0 && queue.delay().compareTo(MIN_DELAY) > 0) {
@@ -82,7 +94,55 @@ final class Handover {
                 }
             }
         }
+        if (snapshot.runtime().listsDeferred() && snapshot.runtime().stats().number("timerCongestNum") > 0) {
+            try {
+                moveTimers(snapshot.runtime().nowMillis(), routes, deadline);
+            } catch (AdminException failure) {
+                problems.add("handover of timed messages failed: " + failure.getMessage());
+            }
+        }
         return problems;
+    }
+
+    private void moveTimers(long nowMillis, RouteSnapshot routes, long deadlineNanos) {
+        // If releasing is not possible, fail before making copies that every attempt would repeat.
+        source.call(new RemoveTimers(List.of()));
+        TimerKey earliest = new TimerKey(nowMillis + MIN_DELAY.toMillis(), 0);
+        AtomicReference<@Nullable AdminException> failure = new AtomicReference<>();
+        do {
+            List<ListTimers.Timer> page =
+                    source.read(new ListTimers(Collections.max(List.of(nextTimer, earliest))), ListTimers::decodePage);
+            nextTimer = page.isEmpty()
+                    ? TimerKey.FIRST
+                    : page.get(page.size() - 1).key().next();
+            source.client()
+                    .map(
+                            page.stream()
+                                    .filter(timer -> needsCopy(timer.record()))
+                                    .toList(),
+                            timer -> {
+                                long due = timer.key().dueMillis();
+                                try {
+                                    copy(timer.record(), due, Duration.ofMillis(due - nowMillis), routes, false);
+                                    moved.incrementAndGet();
+                                    return copied.add(timer.record().physicalOffset());
+                                } catch (AdminException refused) {
+                                    if (refused.kind() == AdminException.Kind.UNREACHABLE) {
+                                        throw refused;
+                                    }
+                                    return failure.compareAndSet(null, refused);
+                                }
+                            });
+            List<ListTimers.Timer> done =
+                    page.stream().filter(timer -> !needsCopy(timer.record())).toList();
+            source.call(
+                    new RemoveTimers(done.stream().map(ListTimers.Timer::key).toList()));
+            done.forEach(timer -> copied.remove(timer.record().physicalOffset()));
+        } while (!nextTimer.equals(TimerKey.FIRST) && clock.monotonicNanos() - deadlineNanos < 0);
+        AdminException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
     }
 
     private void moveLevel(DelayQueue queue, RouteSnapshot routes, long deadlineNanos) {
@@ -97,16 +157,15 @@ final class Handover {
             long now = runtime.nowMillis() + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
             try {
                 source.client().map(batch.stream().filter(this::needsCopy).toList(), record -> {
-                    Duration delay = copy(record, queue.remaining(record.storeMillis(), now), routes);
+                    long due = record.storeMillis() + queue.delay().toMillis();
+                    Duration delay = copy(record, due, queue.remaining(record.storeMillis(), now), routes, true);
                     // The source's clock is known to within a second.
                     long storedMillis = runtime.nowMillis()
                             + 1000
                             + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - readNanos);
-                    maxLateMillis.accumulateAndGet(
-                            storedMillis
-                                    - record.storeMillis()
-                                    + delay.minus(queue.delay()).toMillis(),
-                            Math::max);
+                    if (delay != null) {
+                        maxLateMillis.accumulateAndGet(storedMillis + delay.toMillis() - due, Math::max);
+                    }
                     moved.incrementAndGet();
                     return copied.add(record.physicalOffset());
                 });
@@ -128,11 +187,12 @@ final class Handover {
         return !copied.contains(record.physicalOffset());
     }
 
-    /** Returns the delay that the copy was given. */
-    private Duration copy(MessageRecord record, Duration remaining, RouteSnapshot routes) {
+    /** Returns the delay of the copy's level; null if the copy has the due time. */
+    private @Nullable Duration copy(
+            MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
         Sent sent = unverified.get(record.physicalOffset());
         if (sent == null) {
-            sent = send(record, remaining, routes);
+            sent = send(record, dueMillis, remaining, routes, mayUseLevel);
             unverified.put(record.physicalOffset(), sent);
         }
         sent.copy().verify();
@@ -140,10 +200,21 @@ final class Handover {
         return sent.delay();
     }
 
-    private Sent send(MessageRecord record, Duration remaining, RouteSnapshot routes) {
+    private Sent send(
+            MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
         String topic = requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
         Collections.rotate(candidates, (int) record.queueOffset());
+        for (BrokerRef candidate : candidates) {
+            BrokerClient target = new BrokerClient(source.client(), candidate);
+            if (remaining.compareTo(targetTimerLimits.computeIfAbsent(target, BrokerClient::maxTimerDelay)) < 0) {
+                return new Sent(Resender.sendTimed(target, topic, record, dueMillis), null);
+            }
+        }
+        if (!mayUseLevel && !candidates.isEmpty()) {
+            throw AdminException.rejected("no other broker of topic " + topic + " accepts a timer of "
+                    + remaining.toSeconds() + " s; set timerWheelEnable and timerMaxDelaySec there");
+        }
         for (BrokerRef candidate : candidates) {
             BrokerClient target = new BrokerClient(source.client(), candidate);
             DelayLevels levels = targetLevels.computeIfAbsent(target, BrokerClient::delayLevels);

@@ -31,20 +31,7 @@ final class PendingMessages {
         List<Blocker> blockers = new ArrayList<>();
         delayed(snapshot).ifPresent(blockers::add);
         timers.find(snapshot).ifPresent(blockers::add);
-        long half = 0;
-        List<QueueRange> halfQueues = snapshot.queuesOf(BrokerSnapshot.HALF_TOPIC);
-        for (int queueId = 0; queueId < halfQueues.size(); queueId++) {
-            half += halfQueues
-                    .get(queueId)
-                    .countFrom(snapshot.groups().offsets().get(TRANSACTION_GROUP, BrokerSnapshot.HALF_TOPIC, queueId));
-        }
-        if (half > 0) {
-            blockers.add(Blocker.of(
-                    Kind.TRANSACTION,
-                    "transactions",
-                    half,
-                    half + " half messages await the transaction check; keep their producers online"));
-        }
+        transactions(snapshot).ifPresent(blockers::add);
         if (snapshot.queues().keySet().stream()
                 .anyMatch(
                         topic -> topic.startsWith(BrokerSnapshot.REVIVE_PREFIX) && hasPopCheckpoint(snapshot, topic))) {
@@ -57,6 +44,26 @@ final class PendingMessages {
                             Blocker.unchecked(key, "the broker does not report the messages that this feature holds")));
         }
         return blockers;
+    }
+
+    private static Optional<Blocker> transactions(BrokerSnapshot snapshot) {
+        long count = 0;
+        String detail = " half messages await the transaction check; keep their producers online";
+        if (snapshot.runtime().listsDeferred()) {
+            count = snapshot.runtime().openTransactions();
+            detail = " open; keep their producers online, or see 'pharos transaction list'";
+        } else {
+            List<QueueRange> halfQueues = snapshot.queuesOf(BrokerSnapshot.HALF_TOPIC);
+            for (int queueId = 0; queueId < halfQueues.size(); queueId++) {
+                count += halfQueues
+                        .get(queueId)
+                        .countFrom(
+                                snapshot.groups().offsets().get(TRANSACTION_GROUP, BrokerSnapshot.HALF_TOPIC, queueId));
+            }
+        }
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(Blocker.of(Kind.TRANSACTION, "transactions", count, count + detail));
     }
 
     private Optional<Blocker> delayed(BrokerSnapshot snapshot) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Counts the timer messages of Apache RocketMQ 5. The broker's counter drops with every recall request, even a repeated
+ * Counts pending timer messages. Pharos reports them exactly. Apache RocketMQ 5's counter drops with every recall request, even a repeated
  * one, and is 0 while the timer wheel is disabled. So a count of 0 is verified by reading the timer queue once.
  */
 final class PendingTimers {
@@ -34,6 +34,13 @@ final class PendingTimers {
     }
 
     Optional<Blocker> find(BrokerSnapshot snapshot) {
+        if (snapshot.runtime().listsDeferred()) {
+            long exact = snapshot.runtime().stats().number("timerCongestNum");
+            return exact == 0
+                    ? Optional.empty()
+                    : Optional.of(
+                            Blocker.of(Blocker.Kind.TIMER, SUBJECT, exact, exact + " pending; --handover moves them"));
+        }
         if (snapshot.queuesOf(BrokerSnapshot.TIMER_TOPIC).stream().allMatch(queue -> queue.countFrom(0) == 0)) {
             return Optional.empty();
         }

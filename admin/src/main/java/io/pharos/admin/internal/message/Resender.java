@@ -28,6 +28,8 @@ public final class Resender {
             MessageProperties.REAL_TOPIC,
             MessageProperties.REAL_QUEUE,
             MessageProperties.HALF,
+            MessageProperties.TIMER_DUE,
+            "TIMER_ROLL_TIMES",
             "__CRC32#");
 
     private Resender() {}
@@ -39,14 +41,32 @@ public final class Resender {
      */
     public static Copy send(
             BrokerClient target, String topic, MessageRecord record, int delayLevel, int reconsumeTimes) {
+        return send(
+                target,
+                topic,
+                record,
+                delayLevel > 0 ? Map.of(MessageProperties.DELAY, Integer.toString(delayLevel)) : Map.of(),
+                reconsumeTimes);
+    }
+
+    /** As {@link #send}, for a copy that the target delivers at a time. */
+    public static Copy sendTimed(BrokerClient target, String topic, MessageRecord record, long dueMillis) {
+        return send(
+                target,
+                topic,
+                record,
+                Map.of(MessageProperties.TIMER_DELIVER_MILLIS, Long.toString(dueMillis)),
+                record.reconsumeTimes());
+    }
+
+    private static Copy send(
+            BrokerClient target, String topic, MessageRecord record, Map<String, String> timing, int reconsumeTimes) {
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
         properties.keySet().removeAll(DROPPED);
         MessageProperties.TIMERS.forEach(properties::remove);
         properties.put(MessageProperties.WAIT, "true");
-        if (delayLevel > 0) {
-            properties.put(MessageProperties.DELAY, Integer.toString(delayLevel));
-        }
+        properties.putAll(timing);
         // The consumer applies its retry limit when the copy fails; the broker must not apply one now.
         SendMessage request = new SendMessage(
                 SendMessage.Form.SHORT,

@@ -2,6 +2,7 @@ package io.pharos.app.internal.message;
 
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.StoredMessage;
+import io.pharos.admin.internal.message.TimerAdmin;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -13,8 +14,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs of {@code pharos message}. */
-@Command(name = "message", description = "Finds messages by id, key or time.", subcommands = MessageCommand.Find.class)
+@Command(
+        name = "message",
+        description = "Finds messages, and recalls timed ones.",
+        subcommands = {MessageCommand.Find.class, MessageCommand.Recall.class})
 public final class MessageCommand extends CommandGroup {
+    @Command(name = "recall", description = "Cancels a timed message before it is due.")
+    static final class Recall extends ClientCommand {
+        @Parameters(paramLabel = "HANDLE", description = "The recall handle that the send returned.")
+        private String handle = "";
+
+        @Override
+        protected int run() {
+            return output().outcomes(new TimerAdmin(admin()).recall(handle));
+        }
+    }
+
     @Command(name = "find", description = "Finds messages by id, key or store time. Exits with 1 if there is none.")
     static final class Find extends ClientCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic.")

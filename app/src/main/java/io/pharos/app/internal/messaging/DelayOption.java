@@ -6,27 +6,36 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.cli.Times;
+import io.pharos.client.message.Message;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.TypeConversionException;
 
-/** Turns {@code --delay} into a delay level that has the same meaning on every broker. */
+/** Turns {@code --delay} and {@code --deliver-at} into a timing that has the same meaning on every broker. */
 final class DelayOption {
     private DelayOption() {}
 
-    static int level(String text, AdminClient admin) {
+    /** A timer if all brokers have timers; otherwise the delay level of that length. */
+    static UnaryOperator<Message> delay(String text, AdminClient admin) {
         if (text.matches("\\d{1,3}")) {
-            return Integer.parseInt(text);
+            return message -> message.withDelayLevel(Integer.parseInt(text));
         }
         Duration delay;
         try {
             delay = Times.duration(text);
         } catch (TypeConversionException malformed) {
             throw AdminException.invalid("--delay: " + malformed.getMessage());
+        }
+        if (allHaveTimers(admin)) {
+            return message -> message.withDelay(delay);
         }
         Set<Integer> levels = new Discovery(admin)
                 .query(Scope.ALL, BrokerClient::delayLevels).value().values().stream()
@@ -36,14 +45,42 @@ final class DelayOption {
             throw AdminException.rejected(
                     "the brokers' delay levels differ or cannot be read; give --delay a level number");
         }
-        return levels.iterator().next();
+        return message -> message.withDelayLevel(levels.iterator().next());
+    }
+
+    static UnaryOperator<Message> deliverAt(String text, AdminClient admin) {
+        Instant time;
+        try {
+            // Other options read a duration as "ago".
+            if (!text.matches("\\d{4}-.*|\\d{12,14}")) {
+                throw new TypeConversionException("no time");
+            }
+            time = Times.instant(text, admin.clock());
+        } catch (TypeConversionException malformed) {
+            throw AdminException.invalid(
+                    "--deliver-at: '" + Quoted.bounded(text)
+                            + "' is not a time such as 2026-01-31T08:00:00Z or epoch milliseconds; for a duration, use --delay");
+        }
+        if (!allHaveTimers(admin)) {
+            throw AdminException.rejected(
+                    "--deliver-at needs timers on all brokers, and some have none or cannot be reached; use --delay");
+        }
+        return message -> message.withDeliveryTime(time);
+    }
+
+    private static boolean allHaveTimers(AdminClient admin) {
+        Collection<Duration> limits = new Discovery(admin)
+                .query(Scope.ALL, BrokerClient::maxTimerDelay)
+                .value()
+                .values();
+        return !limits.isEmpty() && limits.stream().noneMatch(Duration::isZero);
     }
 
     private static int levelOf(Duration delay, DelayLevels table) {
         List<Duration> delays =
                 IntStream.rangeClosed(1, table.count()).mapToObj(table::delay).toList();
         if (!delays.contains(delay)) {
-            throw AdminException.invalid("--delay must be one of "
+            throw AdminException.invalid("not all brokers have timers, so --delay must be one of "
                     + delays.stream()
                             .map(each -> Times.format(each.toSeconds()))
                             .toList());

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,8 +42,11 @@ public final class ProduceCommand extends MessagingCommand {
     @Option(
             names = "--delay",
             paramLabel = "DELAY",
-            description = "One of the brokers' delays, such as 10s, or its level number.")
+            description = "A duration such as 90s, or the number of a delay level.")
     private @Nullable String delay;
+
+    @Option(names = "--deliver-at", paramLabel = "TIME", description = "Delivery time, such as 2026-01-31T08:00:00Z.")
+    private @Nullable String deliverAt;
 
     @Option(names = "--unordered", description = "Spreads lines over all queues. Default: one queue, in order.")
     private boolean unordered;
@@ -50,7 +54,7 @@ public final class ProduceCommand extends MessagingCommand {
     private final String runKey = Integer.toString(ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
     private final AtomicLong sent = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
-    private int delayLevel;
+    private UnaryOperator<Message> timing = UnaryOperator.identity();
 
     @Override
     String topic() {
@@ -61,7 +65,14 @@ public final class ProduceCommand extends MessagingCommand {
     int run(PharosClient client) {
         // Checks the options before any input is read.
         message(new byte[1]);
-        delayLevel = delay == null ? 0 : DelayOption.level(delay, admin());
+        if (delay != null && deliverAt != null) {
+            throw usage("give either --delay or --deliver-at");
+        }
+        if (delay != null) {
+            timing = DelayOption.delay(delay, admin());
+        } else if (deliverAt != null) {
+            timing = DelayOption.deliverAt(deliverAt, admin());
+        }
         Producer producer = producer(client).maxMessageBytes(MAX_BODY_BYTES).start();
         if (body == null) {
             return sendLines(producer);
@@ -72,7 +83,11 @@ public final class ProduceCommand extends MessagingCommand {
         } else {
             output().line("sent " + receipt.messageId() + " to " + topic + " on "
                     + receipt.queue().brokerName() + ", queue "
-                    + receipt.queue().queueId() + (delayLevel > 0 ? ", delayed" : ", offset " + receipt.queueOffset()));
+                    + receipt.queue().queueId()
+                    + (receipt.queueOffset() < 0 ? ", delayed" : ", offset " + receipt.queueOffset()));
+            if (receipt.recallHandle() != null) {
+                output().line("recall handle: " + receipt.recallHandle());
+            }
         }
         return DONE;
     }
@@ -92,7 +107,7 @@ public final class ProduceCommand extends MessagingCommand {
                 } else {
                     sendLine(producer, line, count);
                     // Lines must not use up their deadline in the buffer. Each delayed line takes a round trip.
-                    if (delayLevel > 0 || producer.bufferedBytes() > MAX_BUFFERED_BYTES) {
+                    if (delay != null || deliverAt != null || producer.bufferedBytes() > MAX_BUFFERED_BYTES) {
                         producer.flush();
                     }
                 }
@@ -137,7 +152,7 @@ public final class ProduceCommand extends MessagingCommand {
     }
 
     private Message message(byte[] bytes) {
-        Message message = Message.of(topic, bytes).withDelayLevel(delayLevel);
+        Message message = timing.apply(Message.of(topic, bytes));
         message = tag == null ? message : message.withTag(tag);
         message = key == null ? message : message.withKeys(key);
         for (Map.Entry<String, String> property : properties.entrySet()) {

@@ -1,0 +1,100 @@
+package io.pharos.admin.internal.message;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.ResponseCode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Lists and ends the open transactions of Pharos brokers. */
+public final class TransactionAdmin {
+    private final AdminClient client;
+
+    /**
+     * An open transaction.
+     *
+     * @param checks how often a producer was asked
+     */
+    public record OpenTransaction(
+            String id, String broker, String topic, String producerGroup, Instant storeTime, int checks) {}
+
+    public TransactionAdmin(AdminClient client) {
+        this.client = client;
+    }
+
+    /** The oldest open transactions. A null topic or group matches all. */
+    public Partial<List<OpenTransaction>> list(Scope scope, @Nullable String topic, @Nullable String group, int limit) {
+        if (limit < 1) {
+            throw AdminException.invalid("--limit must be at least 1");
+        }
+        return new Discovery(client)
+                .query(scope, broker -> list(broker, topic, group, limit))
+                .map(brokers -> brokers.values().stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(OpenTransaction::storeTime))
+                        .limit(limit)
+                        .toList());
+    }
+
+    private static List<OpenTransaction> list(
+            BrokerClient broker, @Nullable String topic, @Nullable String group, int limit) {
+        requireSupport(broker);
+        List<OpenTransaction> all = new ArrayList<>();
+        long from = 0;
+        while (all.size() < limit) {
+            List<ListTransactions.Transaction> page =
+                    broker.read(new ListTransactions(topic, group, from), ListTransactions::decodePage);
+            if (page.isEmpty()) {
+                break;
+            }
+            page.forEach(open -> all.add(new OpenTransaction(
+                    open.id(),
+                    broker.name(),
+                    open.topic(),
+                    open.producerGroup(),
+                    Instant.ofEpochMilli(open.storeMillis()),
+                    open.checks())));
+            from = page.get(page.size() - 1).offset() + 1;
+        }
+        return all;
+    }
+
+    /** Commits or rolls back a transaction on every broker that has it. */
+    public List<Outcome> resolve(Scope scope, String id, boolean commit) {
+        Discovery discovery = new Discovery(client);
+        Partial<Map<BrokerClient, Boolean>> results = discovery.query(scope, broker -> {
+            requireSupport(broker);
+            return broker.call(new ResolveTransaction(id, commit), ResponseCode.QUERY_NOT_FOUND)
+                            .code()
+                    == ResponseCode.SUCCESS;
+        });
+        Map<BrokerClient, Boolean> ended = new LinkedHashMap<>(results.value());
+        ended.values().removeIf(found -> !found);
+        if (ended.isEmpty() && results.failures().isEmpty()) {
+            throw AdminException.rejected(
+                    "no broker has an open transaction " + Quoted.bounded(id) + "; see 'pharos transaction list'");
+        }
+        return discovery.change(
+                new Partial<>(ended, results.failures()), (broker, found) -> commit ? "committed" : "rolled back");
+    }
+
+    private static void requireSupport(BrokerClient broker) {
+        if (!broker.runtime().listsDeferred()) {
+            throw AdminException.rejected(
+                    broker + " cannot list or end transactions for operators; select other brokers with --broker");
+        }
+    }
+}

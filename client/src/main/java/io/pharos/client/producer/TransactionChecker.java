@@ -1,0 +1,21 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.message.ReceivedMessage;
+
+/**
+ * Tells a broker the outcome of a transaction that was neither committed nor rolled back. Any producer of the group may
+ * be asked, so read the outcome from the database of the local transaction. Runs on one thread per producer.
+ */
+@FunctionalInterface
+public interface TransactionChecker {
+    /** The outcome of a local transaction. */
+    enum Outcome {
+        COMMIT,
+        ROLLBACK,
+        /** The broker asks again, up to its {@code transactionCheckMax}. */
+        UNKNOWN
+    }
+
+    /** Returns the outcome. An exception counts as {@link Outcome#UNKNOWN}. The message id is the transaction's id. */
+    Outcome check(ReceivedMessage message);
+}

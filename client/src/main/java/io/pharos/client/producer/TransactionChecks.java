@@ -1,0 +1,107 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.consumer.RecordMessages;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Rpc;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.CheckTransactionState;
+import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestTable;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Responds to a broker's transaction checks. */
+final class TransactionChecks {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionChecks.class);
+
+    /** Further checks are dropped; the broker repeats them. */
+    private static final int MAX_WAITING = 1_000;
+
+    private final ClientContext context;
+    private final String group;
+    private final TransactionChecker checker;
+    private final Masters masters;
+    private final LogLimiter noise;
+    private final ThreadPoolExecutor thread;
+
+    TransactionChecks(ClientContext context, String group, TransactionChecker checker, Masters masters) {
+        this.context = context;
+        this.group = group;
+        this.checker = checker;
+        this.masters = masters;
+        noise = new LogLimiter(context.clock(), "failed transaction checks", Duration.ofSeconds(10), 5);
+        thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
+            Thread created = new Thread(task, "pharos-transaction-check");
+            created.setDaemon(true);
+            return created;
+        });
+    }
+
+    /** Registers the handler, which responds over the producer's connections. */
+    void enter(RequestTable.Builder table, Supplier<Rpc> rpc) {
+        table.on(thread, CheckTransactionState.SPEC, Handler.answering((request, exchange) -> {
+            check(request, exchange.connection().peer(), rpc.get());
+            return Reply.OK;
+        }));
+    }
+
+    private void check(CheckTransactionState request, String peer, Rpc rpc) {
+        MessageRecord view = MessageRecord.at(
+                request.body(), request.body().position(), request.body().limit());
+        if (view == null || !group.equals(MessageProperties.get(view.properties(), MessageProperties.PRODUCER_GROUP))) {
+            return;
+        }
+        String broker = Objects.requireNonNullElse(request.brokerName(), peer);
+        ReceivedMessage message = RecordMessages.of(
+                view.copy(), new MessageQueue(context.namespace().unwrap(view.topic()), broker, view.queueId()));
+        TransactionChecker.Outcome outcome;
+        try {
+            outcome = Objects.requireNonNull(checker.check(message), "the checker returned null");
+        } catch (RuntimeException failure) {
+            failed(message.messageId(), failure);
+            return;
+        }
+        if (outcome != TransactionChecker.Outcome.UNKNOWN) {
+            EndTransaction end = new EndTransaction(
+                    view.topic(),
+                    group,
+                    request.queueOffset(),
+                    request.physicalOffset(),
+                    outcome == TransactionChecker.Outcome.COMMIT ? SysFlag.COMMIT : SysFlag.ROLLBACK,
+                    true,
+                    message.messageId());
+            CompletableFuture<?> unused = rpc.callChecked(
+                            masters.known(view.topic(), broker).orElse(peer), end, context.requestTimeout())
+                    .whenComplete((response, failure) -> {
+                        if (failure != null) {
+                            failed(end.messageId(), failure);
+                        }
+                    });
+        }
+    }
+
+    private void failed(String id, Throwable failure) {
+        if (noise.allows()) {
+            LOG.warn("transaction check failed id=[{}]", Quoted.bounded(id), failure);
+        }
+    }
+
+    void close() {
+        thread.shutdown();
+    }
+}
