@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.drain.MetadataCopy;
-import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.agent.WorkloadAgent;
 import io.pharos.interop.peer.Broker;
@@ -17,7 +16,8 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Workload;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.TimerKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,10 +104,7 @@ class BrokerReplacementTest {
         };
         if (scenario.disturbed()) {
             ChildJvm first = lab.pharos(command);
-            await().until(() -> fresh.ranges(DelayLevels.TOPIC, TWO_HOURS)
-                            .get(TWO_HOURS - 1)
-                            .max()
-                    > 0);
+            await().until(() -> fresh.runtime().stats().number("timerCongestNum") > 0);
             first.kill();
         }
         ChildJvm drain = lab.pharos(command);
@@ -129,11 +126,8 @@ class BrokerReplacementTest {
         LOG.info("broker replaced scenario=[{}] counts=[{}]", scenario, workload.counts());
         assertThat(workload.counts().failed()).isZero();
         assertThat(workload.counts().early()).isZero();
-        assertThat(new QueueCursor(fresh, DelayLevels.TOPIC, TWO_HOURS - 1, 0, 1)
-                        .next()
-                        .get(0)
-                        .properties())
-                .contains("in-two-hours");
+        assertThat(fresh.read(new ListTimers(TimerKey.FIRST), ListTimers::decodePage))
+                .anyMatch(timer -> timer.record().properties().contains("in-two-hours"));
     }
 
     private static BrokerSpec spec(String name, NameServer nameServer) {

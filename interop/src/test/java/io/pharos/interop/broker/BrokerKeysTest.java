@@ -49,9 +49,9 @@ class BrokerKeysTest {
             "queryMessageThreadPoolNums",
             "sendMessageThreadPoolNums");
 
-    /** Of the transport: the start-up sets the port; the backlog is ignored there; useTLS follows its mode. Filters are on. */
+    /** Of the transport: the start-up sets the port; the backlog is ignored there; useTLS follows its mode. Filters and recall are on. */
     private static final Set<String> OTHERWISE_ON_PURPOSE =
-            Set.of("listenPort", "serverSocketBacklog", "useTLS", "enablePropertyFilter");
+            Set.of("listenPort", "serverSocketBacklog", "useTLS", "enablePropertyFilter", "recallMessageEnable");
 
     @ParameterizedTest
     @EnumSource(Release.class)

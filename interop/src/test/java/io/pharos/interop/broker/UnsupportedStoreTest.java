@@ -60,18 +60,16 @@ class UnsupportedStoreTest {
                         "batch queue topics: 1 [Batch]",
                         "compacted topics: 1 [Compacted]",
                         "static topics: 1 [Static]",
-                        "pending timer messages: 5 [Timers]",
-                        "open transaction half messages: 1 [Halves]",
                         "unacknowledged pop messages: 7 [Popped@g]",
                         "forceStoreTakeover=true")
-                .doesNotContain("could not be checked");
+                .doesNotContain("could not be checked", "Timers", "Halves");
         assertThat(listing(store)).isEqualTo(before);
 
         for (String forced : List.of("true", "false")) {
             Broker running =
                     lab.broker(pharos.with("forceStoreTakeover", forced)).awaitRegistered(server);
             assertThat(running.child().logged("WARN.*only Apache RocketMQ delivers"))
-                    .isEqualTo(6);
+                    .isEqualTo(4);
             assertBatchTopic(running, 16);
             running.child().terminate();
         }

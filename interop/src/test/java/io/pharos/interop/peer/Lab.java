@@ -198,6 +198,17 @@ public final class Lab implements AutoCloseable {
         return keep(sender, sender::close);
     }
 
+    /** A process with a transactional producer of a release. */
+    public DeferredClient deferredClient(Release release, String nameServers, String group) {
+        ChildJvm child = agent(
+                release,
+                List.of(),
+                home("deferred"),
+                "io.pharos.interop.agent.DeferredAgent",
+                List.of(nameServers, group));
+        return keep(new DeferredClient(child), child::kill);
+    }
+
     /** A process for consumers of a release. */
     public Receiver receiver(Release release, String nameServers) {
         return receiver(release, List.of(), nameServers);
