@@ -8,6 +8,7 @@ import io.pharos.broker.client.MembersFile;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
+import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.handler.ConfigHandlers;
 import io.pharos.broker.handler.MessageHandlers;
 import io.pharos.broker.registration.BrokerState;
@@ -64,6 +65,8 @@ public final class Broker implements AutoCloseable {
     private final ServicePermission permission;
     private final RoutePermission routePermission;
     private final Messaging messaging;
+    private final PopSetup pop;
+    private final FrontEnds frontEnds;
     private final ClientSetup clients;
     private final MembersFile members;
     private final NameServers nameServers;
@@ -88,12 +91,7 @@ public final class Broker implements AutoCloseable {
         Clock clock = threads.clock();
         LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         permission = new ServicePermission(settings.live().brokerPermission(), clock);
-        routePermission = new RoutePermission(
-                permission::announced,
-                () -> files.store()
-                        .refusal()
-                        .filter(refusal -> refusal.reason() != StoreRefused.Reason.CLOSED)
-                        .isPresent());
+        routePermission = new RoutePermission(permission::announced, this::storeRefusesMessages);
         clients = ClientSetup.of(config, files, clock, threads.timer(), threads.keeping(), this::onceCaughtUp);
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
         clients.clients().expect(members.load());
@@ -115,11 +113,13 @@ public final class Broker implements AutoCloseable {
                 threads.timer(),
                 clock);
         nameServers.configure(config);
+        pop = new PopSetup(config, files, messaging, threads, noise);
+        frontEnds = new FrontEnds(() -> this.config, files, threads, access, clients.clients(), nameServers, listening);
         RequestTable.Builder table = requestTable(settings, statistics, access, noise);
         files.recover();
         files.state().lead();
         files.becomeMaster();
-        arrivals.deliverTo(messaging.pulling(), files.delayed());
+        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
         // Before the first request: an update that is answered has its effect.
         settings.onChange(live -> reconfigure(this.config.updated(settings.current())));
         settings.onChange(this::changed);
@@ -138,6 +138,13 @@ public final class Broker implements AutoCloseable {
         showState(statistics);
         exporter = threads.startExporter(config);
         begin(statistics);
+    }
+
+    private boolean storeRefusesMessages() {
+        return files.store()
+                .refusal()
+                .filter(refusal -> refusal.reason() != StoreRefused.Reason.CLOSED)
+                .isPresent();
     }
 
     private Statistics newStatistics() {
@@ -161,6 +168,8 @@ public final class Broker implements AutoCloseable {
         new MessageHandlers(files.store(), () -> config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
                 .enter(table, threads.admin());
         nameServers.enter(table);
+        pop.enter(table, () -> config, clients, statistics, frontEnds.cluster());
+        frontEnds.enter(table);
         return table.behind(creation::gate);
     }
 
@@ -299,6 +308,11 @@ public final class Broker implements AutoCloseable {
         return Optional.ofNullable(threads.http()).map(HttpEndpoint::url);
     }
 
+    /** The entry for front ends other than remoting. Not part of the public API. */
+    public BrokerCore core() {
+        return frontEnds;
+    }
+
     /** Name of its group of brokers. */
     public String name() {
         return config.get(BrokerKeys.BROKER_NAME);
@@ -343,6 +357,7 @@ public final class Broker implements AutoCloseable {
         CompletableFuture<Void> ended = server.stop(grace);
         // Older peers do not know that answer and are served as before, so pulls of theirs may be held.
         Scheduler.Cancellation unused = threads.timer().schedule(grace, messaging.pulling()::releaseAll);
+        unused = threads.timer().schedule(grace, pop.service()::releaseAll);
         ended.join();
     }
 
@@ -362,7 +377,10 @@ public final class Broker implements AutoCloseable {
             sendAway(Duration.ofSeconds(config.get(ServerKeys.SHUTDOWN_SECONDS)));
         }
         messaging.pulling().releaseAll();
+        pop.service().releaseAll();
+        frontEnds.stop();
         server.close();
+        pop.service().publishOffsets();
         arrivals.deliverTo();
         if (exporter != null) {
             exporter.close();

@@ -1,12 +1,16 @@
 package io.pharos.broker;
 
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.BrokerRequests;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.CheckClientConfig;
 import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllProducerInfo;
+import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerConsumeStats;
@@ -26,7 +30,12 @@ import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.LockQueues;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryAssignment;
 import io.pharos.protocol.broker.QueryConsumeQueue;
 import io.pharos.protocol.broker.QueryConsumeTimeSpan;
 import io.pharos.protocol.broker.QueryConsumerOffset;
@@ -43,6 +52,7 @@ import io.pharos.protocol.broker.UnregisterClient;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.broker.ViewBrokerStatsData;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.Probe;
 import io.pharos.protocol.frame.RequestSpec;
@@ -68,6 +78,16 @@ final class BrokerPlanes {
             ListTransactions.SPEC,
             PullMessage.SPEC,
             PullMessage.LITE,
+            PopMessage.SPEC,
+            AckMessage.SPEC,
+            PeekMessage.SPEC,
+            ChangeInvisibleTime.SPEC,
+            PopNotification.SPEC,
+            PollingInfo.SPEC,
+            BatchAck.SPEC,
+            QueryAssignment.SPEC,
+            GetAllRequestModes.SPEC,
+            GetGrpcEndpoint.SPEC,
             QueryMessage.SPEC,
             ViewMessageById.SPEC,
             QueryConsumerOffset.SPEC,

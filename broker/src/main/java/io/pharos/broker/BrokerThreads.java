@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param delaying runs scheduled work
  * @param keeping writes small files: offsets, credentials
  * @param snapshots writes the snapshots of the state log
+ * @param popping serves pops that were woken
  * @param admin for what administrators ask: it may be long
  * @param creating makes the topics and groups that a first message or heartbeat waits for
  * @param lookups waits for the disk when clients ask for something single: offsets by time, messages that come back
@@ -38,6 +39,7 @@ record BrokerThreads(
         EventLoop delaying,
         EventLoop keeping,
         EventLoop snapshots,
+        EventLoop popping,
         WorkerPool admin,
         WorkerPool creating,
         WorkerPool lookups,
@@ -72,6 +74,7 @@ record BrokerThreads(
                     new EventLoop("delays"),
                     new EventLoop("offsets"),
                     new EventLoop("snapshots"),
+                    new EventLoop("pop"),
                     pool("admin"),
                     pool("creating"),
                     pool("lookups"),
@@ -123,6 +126,7 @@ record BrokerThreads(
         filtering.close();
         creating.close();
         delaying.close();
+        popping.close();
         keeping.close();
         snapshots.close();
     }

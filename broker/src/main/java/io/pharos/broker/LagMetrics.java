@@ -23,15 +23,16 @@ record LagMetrics(BrokerMetrics metrics, BrokerFiles files, Clock clock) {
 
     private static final int MAX_DETAIL_SERIES = 5_000;
 
-    /** A group's offsets in one queue: {@code committed <= pulled <= end}. */
-    private record Position(String topic, int queueId, long committed, long pulled, long end) {}
+    /** A group's offsets in one queue: {@code committed <= pulled <= end}. Pop consumers may have acknowledged messages in between. */
+    private record Position(String topic, int queueId, long committed, long pulled, long end, long acknowledged) {}
 
     void register() {
         gauge(
                 "lag_messages",
                 "Messages that a group has not consumed yet.",
                 false,
-                queues -> queues.mapToLong(at -> at.end - at.committed).sum());
+                queues -> queues.mapToLong(at -> Math.max(0, at.end - at.committed - at.acknowledged))
+                        .sum());
         gauge(
                 "ready_messages",
                 "Messages that a group has not pulled yet.",
@@ -41,7 +42,8 @@ record LagMetrics(BrokerMetrics metrics, BrokerFiles files, Clock clock) {
                 "inflight_messages",
                 "Messages that a group has pulled but not committed.",
                 true,
-                queues -> queues.mapToLong(at -> at.pulled - at.committed).sum());
+                queues -> queues.mapToLong(at -> Math.max(0, at.pulled - at.committed - at.acknowledged))
+                        .sum());
         gauge(
                 "lag_latency_milliseconds",
                 "Age of the oldest message that a group has not consumed.",
@@ -102,7 +104,13 @@ record LagMetrics(BrokerMetrics metrics, BrokerFiles files, Clock clock) {
         long pulled = Math.max(
                 committed, files.offsets().findPulled(group, topic, queueId).orElse(0));
         long end = files.queues().maxOffset(topic, queueId);
-        return new Position(topic, queueId, Math.min(committed, end), Math.min(pulled, end), end);
+        return new Position(
+                topic,
+                queueId,
+                Math.min(committed, end),
+                Math.min(pulled, end),
+                end,
+                files.offsets().finishedAfter(group, topic, queueId, committed));
     }
 
     private long ageMillis(Position at, long offset) {

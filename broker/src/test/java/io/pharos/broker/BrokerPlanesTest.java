@@ -59,8 +59,8 @@ class BrokerPlanesTest {
         assertThat(kept)
                 .extracting(RequestSpec::code)
                 .containsExactlyInAnyOrder(
-                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 31_040, 31_051, 31_052,
-                        31_053);
+                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 401, 31_040, 31_051,
+                        31_052, 31_053);
         assertThat(kept).allSatisfy(request -> {
             assertThat(rules.refusedBy(request, AFAR)).isEqualTo("operatorAllow");
             assertThat(rules.refusedBy(request, "127.0.0.1:4711")).isNull();

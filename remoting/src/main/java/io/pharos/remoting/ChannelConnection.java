@@ -60,20 +60,20 @@ final class ChannelConnection implements Connection {
 
     @Override
     public boolean comesFrom(AddressList allowed) {
-        if (handler.hidesPeer()
-                || !(context.channel().remoteAddress() instanceof InetSocketAddress socket)
-                || socket.getAddress() == null) {
+        return !handler.hidesPeer() && isListed(allowed, context.channel(), peer, handler.isAnnounced());
+    }
+
+    /** Whether a list has both the socket's address and the peer, which a proxy may have announced. */
+    static boolean isListed(AddressList allowed, Channel channel, String peer, boolean announced) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress socket) || socket.getAddress() == null) {
             return false;
         }
         boolean listed = allowed.contains(peer) && allowed.contains(socket.getAddress());
-        return listed || (isOfThisHost(socket) && allowed.contains(InetAddress.getLoopbackAddress()));
-    }
-
-    /** Whether the peer has the very address that it reached: nobody on another host can. */
-    private boolean isOfThisHost(InetSocketAddress socket) {
-        return !handler.isAnnounced()
-                && context.channel().localAddress() instanceof InetSocketAddress local
-                && socket.getAddress().equals(local.getAddress());
+        // Nobody on another host can have the very address that it reached.
+        boolean local = !announced
+                && channel.localAddress() instanceof InetSocketAddress own
+                && socket.getAddress().equals(own.getAddress());
+        return listed || (local && allowed.contains(InetAddress.getLoopbackAddress()));
     }
 
     @Override

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the channel's event loop, {@link #answered} and {@link #heardNanos} apart. Answers that are ready while a
  * read is worked on are sent together, see {@link Output}.
  */
-final class ConnectionHandler extends ChannelInboundHandlerAdapter implements FrameAssembler.Sink {
+final class ConnectionHandler extends ChannelInboundHandlerAdapter
+        implements FrameAssembler.Sink, Detector.Announcements {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final int LAST_VERSION_WITHOUT_GO_AWAY = 475;
 
@@ -317,12 +318,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /** The source that a proxy announced; before the first request. */
-    void announced(String peer) {
+    @Override
+    public void announced(String peer) {
         announcedPeer = peer;
     }
 
     /** A proxy is between, and does not say for whom it speaks; before the first request. */
-    void announcedNobody() {
+    @Override
+    public void announcedNobody() {
         hidesPeer = true;
     }
 

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.access.AddressList;
 import java.net.InetSocketAddress;
@@ -30,7 +31,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
     private static final byte[] PROXY_V2 = {0x0D, 0x0A, 0x0D, 0x0A, 0x00, 0x0D, 0x0A, 0x51, 0x55, 0x49, 0x54, 0x0A};
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private final ConnectionHandler connection;
+    private final Announcements connection;
     private final Shared shared;
     private final Setup setup;
     private final Admission.Ticket ticket;
@@ -44,13 +45,28 @@ final class Detector extends ChannelInboundHandlerAdapter {
      * @param proxies whose headers are believed; null for everybody's
      * @param tlsContext the present one; incomplete while a self-signed certificate is being generated
      */
-    record Setup(@Nullable AddressList proxies, TlsMode mode, Supplier<CompletableFuture<SslContext>> tlsContext) {}
+    record Setup(
+            @Nullable AddressList proxies,
+            TlsMode mode,
+            Supplier<CompletableFuture<SslContext>> tlsContext,
+            @Nullable String applicationProtocol) {
+        Setup with(String protocol) {
+            return new Setup(proxies, mode, tlsContext, protocol);
+        }
+    }
 
-    Detector(ConnectionHandler connection, Shared shared, Setup setup, Admission.Ticket ticket) {
+    Detector(Announcements connection, Shared shared, Setup setup, Admission.Ticket ticket) {
         this.connection = connection;
         this.shared = shared;
         this.setup = setup;
         this.ticket = ticket;
+    }
+
+    /** Receives what a PROXY protocol header says. */
+    interface Announcements {
+        void announced(String peer);
+
+        void announcedNobody();
     }
 
     private enum Match {
@@ -189,7 +205,14 @@ final class Detector extends ChannelInboundHandlerAdapter {
             return;
         }
         try {
-            ctx.pipeline().addAfter(ctx.name(), null, context.newHandler(ctx.alloc()));
+            SslHandler tls = context.newHandler(ctx.alloc());
+            String protocol = setup.applicationProtocol();
+            if (protocol != null) {
+                tls.engine()
+                        .setHandshakeApplicationProtocolSelector(
+                                (engine, offered) -> offered.contains(protocol) ? protocol : null);
+            }
+            ctx.pipeline().addAfter(ctx.name(), null, tls);
         } catch (RuntimeException unusable) {
             ctx.fireExceptionCaught(unusable);
             return;

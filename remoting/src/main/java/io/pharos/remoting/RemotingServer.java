@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -13,6 +14,9 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.remoting.internal.PortGuard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +66,7 @@ public final class RemotingServer implements AutoCloseable {
     private final AtomicBoolean draining = new AtomicBoolean();
     private final AtomicBoolean ended = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final Accept accept;
     private final Channel listening;
     private final @Nullable Channel listeningToo;
 
@@ -91,6 +97,9 @@ public final class RemotingServer implements AutoCloseable {
         admission = new Admission(
                 config.maxConnections(), config.maxConnectionsPerPeer(), rates(builder), this::endIfEmpty);
         TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.scheduler, tasks::add);
+        TlsConfig tlsConfig = config.tls();
+        accept = new Accept(new Detector.Setup(
+                config.proxies(), tlsConfig == null ? TlsMode.DISABLED : tlsConfig.mode(), tls::current, null));
         Transport transport = Transport.best();
         // A thread of its own, so that a crowd does not wait in the system's queue, which drops what it cannot hold.
         acceptor = transport.newGroup(builder.name + "-accept", 1);
@@ -99,7 +108,7 @@ public final class RemotingServer implements AutoCloseable {
             sweeps.put(loop, new IdleSweep());
         }
         try {
-            ServerBootstrap bootstrap = bootstrap(transport, tls);
+            ServerBootstrap bootstrap = bootstrap(transport);
             listening = bind(bootstrap, config.listenPort());
             listeningToo = builder.secondPort > 0 ? bindToo(bootstrap, builder.secondPort) : null;
         } catch (IOException | RuntimeException failure) {
@@ -177,6 +186,28 @@ public final class RemotingServer implements AutoCloseable {
         return admission.open();
     }
 
+    /** This server's rules for connections, for the port of another protocol. */
+    public PortGuard portGuard() {
+        return accept;
+    }
+
+    /**
+     * Serves a request that arrived by another protocol, and counts it like any other.
+     *
+     * @return never fails. The caller must release a lent body
+     */
+    public CompletionStage<Reply> serve(Connection connection, Command request) {
+        long began = shared.clock().monotonicNanos();
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        shared.dispatcher().dispatch(connection, request, reply -> {
+            shared.observer()
+                    .answered(
+                            request.code(), reply.code(), false, shared.clock().monotonicNanos() - began);
+            response.complete(reply);
+        });
+        return response;
+    }
+
     /** Peers whose rates are kept, see {@link PeerRates}. */
     int ratesKept() {
         return admission.ratesKept();
@@ -238,7 +269,7 @@ public final class RemotingServer implements AutoCloseable {
         }
     }
 
-    private ServerBootstrap bootstrap(Transport transport, TlsContexts tls) {
+    private ServerBootstrap bootstrap(Transport transport) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(acceptor, group)
                 .channel(transport.serverChannel())
@@ -262,10 +293,7 @@ public final class RemotingServer implements AutoCloseable {
             bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBuffer());
             bootstrap.childOption(ChannelOption.SO_RCVBUF, config.receiveBuffer());
         }
-        TlsConfig tlsConfig = config.tls();
-        Detector.Setup setup = new Detector.Setup(
-                config.proxies(), tlsConfig == null ? TlsMode.DISABLED : tlsConfig.mode(), tls::current);
-        return bootstrap.childHandler(new Accept(setup));
+        return bootstrap.childHandler(accept);
     }
 
     private Channel bind(ServerBootstrap bootstrap, int port) throws BindFailed {
@@ -291,7 +319,7 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /** Sets up what was accepted. */
-    private final class Accept extends ChannelInitializer<Channel> {
+    private final class Accept extends ChannelInitializer<Channel> implements PortGuard {
         private final Detector.Setup setup;
 
         Accept(Detector.Setup setup) {
@@ -305,20 +333,46 @@ public final class RemotingServer implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
-            Admission.Ticket ticket = admission.admit();
+            Admission.Ticket ticket = admit(channel);
             if (ticket == null) {
-                refuse(channel, RemotingObserver.Refusal.TOO_MANY);
-                return;
-            }
-            InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
-            if (peer == null || !ticket.countFor(peer.getAddress())) {
-                ticket.release();
-                refuse(channel, RemotingObserver.Refusal.TOO_MANY_FROM_PEER);
                 return;
             }
             ConnectionHandler handler = new ConnectionHandler(shared, sweepOf(channel.eventLoop()), ticket, channel);
             handler.throttleBy(inbound, channel);
             channel.pipeline().addLast(new Detector(handler, shared, setup, ticket), handler);
+        }
+
+        @Override
+        public @Nullable Peer admit(ChannelHandlerContext ctx, String applicationProtocol) {
+            Admission.Ticket ticket = admit(ctx.channel());
+            if (ticket == null) {
+                return null;
+            }
+            GuardedPeer peer = new GuardedPeer(ctx.channel(), shared, ticket);
+            ctx.pipeline()
+                    .addBefore(ctx.name(), null, new Detector(peer, shared, setup.with(applicationProtocol), ticket))
+                    .addBefore(ctx.name(), null, peer);
+            return peer;
+        }
+
+        private Admission.@Nullable Ticket admit(Channel channel) {
+            Admission.Ticket ticket = admission.admit();
+            if (ticket == null) {
+                refuse(channel, RemotingObserver.Refusal.TOO_MANY);
+                return null;
+            }
+            InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
+            if (peer == null || !ticket.countFor(peer.getAddress())) {
+                ticket.release();
+                refuse(channel, RemotingObserver.Refusal.TOO_MANY_FROM_PEER);
+                return null;
+            }
+            return ticket;
+        }
+
+        @Override
+        public long newConnectionId() {
+            return shared.ids().incrementAndGet();
         }
 
         private void refuse(Channel channel, RemotingObserver.Refusal refusal) {

@@ -1,5 +1,6 @@
 package io.pharos.server;
 
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.extension.ExtensionCodes;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
@@ -32,6 +33,8 @@ final class RequestLatencies implements Collector {
     private static final int FIRST_EXTENSION = 31_000;
 
     private static final int EXTENSIONS = 100;
+    private static final int FIRST_POP_CODE = 200_050;
+    private static final int POP_CODES = 102;
     private static final String OTHER = "other";
 
     /** Upper bounds; those of the original and more, as most answers here take less than its first. */
@@ -58,6 +61,9 @@ final class RequestLatencies implements Collector {
         ResponseCode.SERVICE_NOT_AVAILABLE,
         ResponseCode.SUBSCRIPTION_NOT_EXIST,
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+        PopCodes.NO_MESSAGE,
+        PopCodes.POLLING_FULL,
+        PopCodes.POLLING_TIMEOUT,
         ResponseCode.GO_AWAY,
         ExtensionCodes.ROUTE_UNCHANGED
     };
@@ -78,6 +84,9 @@ final class RequestLatencies implements Collector {
         "service_not_available",
         "subscription_not_exist",
         "subscription_group_not_exist",
+        "no_message",
+        "polling_full",
+        "polling_timeout",
         "go_away",
         "route_unchanged",
         OTHER
@@ -87,7 +96,7 @@ final class RequestLatencies implements Collector {
 
     private final Labels node;
     private final String[] codes;
-    private final short[] rows = new short[DENSE_CODES + EXTENSIONS];
+    private final short[] rows = new short[DENSE_CODES + EXTENSIONS + POP_CODES];
     private final AtomicReferenceArray<Cell> cells;
 
     /**
@@ -156,6 +165,9 @@ final class RequestLatencies implements Collector {
 
     /** Place of a code in the table of rows; -1 when it has none. */
     private static int slot(int code) {
+        if (code >= FIRST_POP_CODE && code < FIRST_POP_CODE + POP_CODES) {
+            return DENSE_CODES + EXTENSIONS + code - FIRST_POP_CODE;
+        }
         if (code >= 0 && code < DENSE_CODES) {
             return code;
         }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class StuckQueues {
     private final Clock clock;
     private final LogLimiter noise;
     private final Map<Key, Pulls> queues = new ConcurrentHashMap<>();
+    private volatile BiPredicate<String, String> exempt = (group, topic) -> false;
     private volatile List<Stuck> found = List.of();
     private long rounds;
 
@@ -105,6 +107,11 @@ public final class StuckQueues {
         private boolean isShared() {
             return connectionId == SHARED;
         }
+    }
+
+    /** Leaves out the groups and topics that need no pulls, because they are consumed by pop. */
+    public void exempt(BiPredicate<String, String> groupAndTopic) {
+        exempt = groupAndTopic;
     }
 
     private Key key(String group, String topic, int queueId, long connectionId) {
@@ -223,7 +230,7 @@ public final class StuckQueues {
         /** Looks at all queues of a group, unless there are too many. */
         private void at(ConsumerGroup group) {
             parts(group).forEach((topic, parts) -> {
-                int count = rules.readQueues.applyAsInt(topic);
+                int count = exempt.test(group.name(), topic) ? 0 : rules.readQueues.applyAsInt(topic);
                 for (long part : parts) {
                     for (int queueId = 0; queueId < count && !isCutShort; queueId++) {
                         at(group, new Key(group.name(), topic, queueId, part));

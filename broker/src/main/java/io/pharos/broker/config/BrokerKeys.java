@@ -344,6 +344,33 @@ public final class BrokerKeys {
     public static final ConfigKey<Boolean> RECALL_MESSAGE_ENABLE =
             flag("recallMessageEnable", true, Use.LIVE, "Allows recalling timed messages.");
 
+    // Pop and gRPC
+    public static final ConfigKey<String> DEFAULT_MESSAGE_REQUEST_MODE = choice(
+            "defaultMessageRequestMode",
+            "PULL",
+            List.of("PULL", "POP"),
+            Use.LIVE,
+            "Mode of consumers that let the broker assign their queues, unless their group has its own.");
+    public static final ConfigKey<Long> DEFAULT_POP_SHARE_QUEUE_NUM = number(
+            "defaultPopShareQueueNum",
+            -1,
+            -1,
+            QUEUES,
+            Use.LIVE,
+            "How many other consumers' queues a pop consumer reads too; 0 or less for all.");
+    public static final ConfigKey<Boolean> SERVER_LOAD_BALANCER_ENABLE = flag(
+            "serverLoadBalancerEnable",
+            true,
+            Use.LIVE,
+            "Divides the queues among consumers that ask for an assignment; false assigns all to each.");
+    public static final ConfigKey<Long> GRPC_SERVER_PORT = number(
+            "grpcServerPort",
+            -1,
+            -1,
+            65_535,
+            Use.START,
+            "Port of the gRPC API; 0 for any free one, -1 for none. Standalone uses 8081 if that is free.");
+
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(
             "permissionGraceSeconds",

@@ -109,7 +109,7 @@ final class OriginalKeys {
                     transactionCheckRocksdbCoreThreads=2 transactionCheckRocksdbMaxThreads=5
                     transactionCheckRocksdbQueueCapacity=2000 transactionOpMsgMaxSize=4096
                     transactionOpBatchInterval=3000 transRocksDBEnable=false transWriteOriginTransHalfEnable=true"""),
-            new Group(Kind.UNUSED, "Consumers pull; they cannot pop yet.", """
+            new Group(Kind.UNUSED, "Pop keeps leases in the commit log, with limits that follow the heap.", """
                     popPollingSize=1024 popPollingMapSize=100000 popPollingMapExpireTimeSeconds=600
                     maxPopPollingSize=100000 reviveQueueNum=8 reviveInterval=1000 reviveMaxSlow=3 reviveScanTime=10000
                     enableSkipLongAwaitingAck=false reviveAckWaitMs=180000 enablePopLog=false enablePopBufferMerge=false
@@ -123,8 +123,8 @@ final class OriginalKeys {
                     popReviveMaxAttemptTimes=16 popReviveSkipIfGroupAbsent=true useSeparateRetryQueue=false
                     popResponseReturnActualRetryTopic=false popInflightMessageThreshold=10000
                     enablePopMessageThreshold=false skipWhenCKRePutReachMaxTimes=false appendAckAsync=false
-                    appendCkAsync=false serverLoadBalancerEnable=true defaultMessageRequestMode=PULL
-                    defaultPopShareQueueNum=-1 useMessageFilterForNotification=true
+                    appendCkAsync=false
+                    useMessageFilterForNotification=true
                     maxMessageFilterNumForNotification=64"""),
             new Group(Kind.UNUSED, "There are no light topics and queues.", """
                     enableLmqQuota=false enableLmqStats=false maxLmqConsumeQueueNum=20000 enableLiteEventMode=true

@@ -23,8 +23,7 @@ public final class Unsupported {
         return switch (code) {
             case 60, 61, 5001 ->
                 "this broker has no timer wheel: it keeps timed messages in files of its own, which its slaves derive from the commit log";
-            case 400, 401, 402, 200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_056, 200_151 ->
-                "consumers pull from this broker, they cannot pop; their mode is PULL";
+            case 200_056 -> "there is only one pop implementation here, so there is nothing to roll back";
             case 200_070, 200_071, 200_072, 200_073, 200_074, 200_075, 200_076, 200_077, 200_078, 200_079 ->
                 "there are no light topics here; make ordinary ones";
             case 513 -> "there are no static topics here; give the topic queues on each broker, by updateTopic";

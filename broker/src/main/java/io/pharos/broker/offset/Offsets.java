@@ -2,6 +2,7 @@ package io.pharos.broker.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.state.internal.StateLog;
@@ -58,6 +59,8 @@ public final class Offsets {
     private final Set<GroupTopic> unnoted = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable OffsetState state;
+
+    private volatile PopProgress pop = PopProgress.NONE;
 
     private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, ProgressTable table) {
         this.file = file;
@@ -289,6 +292,16 @@ public final class Offsets {
         }
     }
 
+    /** Keeps the progress of pop consumers in step with resets, copies and deletions. */
+    public void follow(PopProgress progress) {
+        pop = progress;
+    }
+
+    /** How many messages at or after its offset a group has acknowledged by pop. */
+    public long finishedAfter(String group, String topic, int queueId, long offset) {
+        return pop.finishedAfter(group, topic, queueId, offset);
+    }
+
     /** The next offset that a group will get from a queue; empty when it got nothing since the start or a reset. */
     public OptionalLong findPulled(String group, String topic, int queueId) {
         Progress progress = table.find(new GroupTopic(group, topic));
@@ -315,6 +328,7 @@ public final class Offsets {
         GroupTopic key = new GroupTopic(group, topic);
         targets.forEach((queueId, offset) -> checkedEnd("reset to", key, queueId, offset));
         store("reset of " + key.shown(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
+        pop.offsetsReset(group, topic);
     }
 
     /** Where a reset that waits leads to; empty when none waits. */
@@ -341,6 +355,7 @@ public final class Offsets {
             }
         }
         if (!copies.isEmpty()) {
+            copies.keySet().forEach(key -> pop.forget(to, key.topic()));
             store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
         }
         return copies.values().stream().mapToInt(Map::size).sum();
@@ -368,6 +383,7 @@ public final class Offsets {
 
     /** Forgets a group, in all topics; as {@link #deleteTopic}. */
     public void deleteGroup(String group) {
+        pop.forget(group, null);
         delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
     }
 

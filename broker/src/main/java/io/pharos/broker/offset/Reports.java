@@ -168,6 +168,8 @@ public final class Reports {
         long consumed = offsets.find(group, topic, queueId).orElse(0);
         OptionalLong pulled = offsets.findPulled(group, topic, queueId);
         long last = consumed > 0 ? queues.storeTime(topic, queueId, consumed - 1) : 0;
+        // Tools subtract the offsets, so messages that pop consumers acknowledged out of order are counted in.
+        consumed += offsets.finishedAfter(group, topic, queueId, consumed);
         return new ConsumeStats.Progress(
                 queues.maxOffset(topic, queueId), consumed, Math.max(consumed, pulled.orElse(0)), Math.max(0, last));
     }

@@ -57,37 +57,45 @@ public final class PullRules {
      * @throws RequestFailed when the broker, the group or the topic forbids it, or there is no such queue
      */
     void check(PullMessage request, MessageStore store) {
-        if (!readable.getAsBoolean()) {
-            throw forbidden("the broker[" + broker + "] pulling message is forbidden");
-        }
         if (request.lite() && !settings.litePull()) {
             throw forbidden("the broker[" + broker + "] for lite pull consumer is forbidden");
         }
-        PullGroups.Rights rights = groups.rightsOf(request.consumerGroup(), request.topic());
-        if (!rights.consume()) {
-            throw forbidden("subscription group no permission, " + request.consumerGroup());
+        checkReadable(request.consumerGroup(), request.topic(), request.queueId(), store);
+    }
+
+    /**
+     * Returns a topic that a group may read, by pull or by pop.
+     *
+     * @param queueId null for any queue
+     * @throws RequestFailed when the broker, the group or the topic forbids it, or there is no such queue
+     */
+    public TopicConfig checkReadable(String group, String name, @Nullable Integer queueId, MessageStore store) {
+        if (!readable.getAsBoolean()) {
+            throw forbidden("the broker[" + broker + "] pulling message is forbidden");
         }
-        TopicConfig topic = topics.apply(request.topic());
+        PullGroups.Rights rights = groups.rightsOf(group, name);
+        if (!rights.consume()) {
+            throw forbidden("subscription group no permission, " + group);
+        }
+        TopicConfig topic = topics.apply(name);
         if (topic == null) {
             throw new RequestFailed(
-                    ResponseCode.TOPIC_NOT_EXIST,
-                    "topic[" + Quoted.bounded(request.topic()) + "] not exist, apply first please!");
+                    ResponseCode.TOPIC_NOT_EXIST, "topic[" + Quoted.bounded(name) + "] not exist, apply first please!");
         }
         if ((topic.permission() & Permission.READ) == 0) {
-            throw forbidden("the topic[" + request.topic() + "] pulling message is forbidden");
+            throw forbidden("the topic[" + name + "] pulling message is forbidden");
         }
         // Stored messages stay readable when their topic shrinks.
-        if (request.queueId() < 0
-                || (request.queueId() >= topic.readQueues() && !store.hasQueue(request.topic(), request.queueId()))) {
+        if (queueId != null && (queueId < 0 || (queueId >= topic.readQueues() && !store.hasQueue(name, queueId)))) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
-                    "queueId[" + request.queueId() + "] is illegal, topic:[" + request.topic()
-                            + "] topicConfig.readQueueNums:[" + topic.readQueues() + "]");
+                    "queueId[" + queueId + "] is illegal, topic:[" + name + "] topicConfig.readQueueNums:["
+                            + topic.readQueues() + "]");
         }
         if (!rights.readable()) {
-            throw forbidden("the consumer group[" + request.consumerGroup() + "] is forbidden for topic["
-                    + request.topic() + "]");
+            throw forbidden("the consumer group[" + group + "] is forbidden for topic[" + name + "]");
         }
+        return topic;
     }
 
     /** What the member that pulls over a connection has subscribed to; null when nobody of its group has said. */

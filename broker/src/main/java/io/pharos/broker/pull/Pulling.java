@@ -105,6 +105,11 @@ public final class Pulling implements ArrivalListener {
         Scheduler.Cancellation unused = scheduler.every(LOOK_PERIOD, this::answerOverdue);
     }
 
+    /** Who may read what. */
+    public PullRules rules() {
+        return rules;
+    }
+
     /** Pulls that are held now. */
     public int waiting() {
         return waiters.size() + early.size();

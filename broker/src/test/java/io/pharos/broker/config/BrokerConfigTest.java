@@ -59,6 +59,8 @@ class BrokerConfigTest {
                         configBlackList=configBlackList;brokerConfigPath
                         configManagerVersion=v1
                         consumerLostAfterMillis=10000
+                        defaultMessageRequestMode=PULL
+                        defaultPopShareQueueNum=-1
                         defaultTopicQueueNums=8
                         deleteWhen=04
                         diskMaxUsedSpaceRatio=75
@@ -83,6 +85,7 @@ class BrokerConfigTest {
                         flushIntervalCommitLog=500
                         forceStoreTakeover=false
                         frameMaxLength=16777216
+                        grpcServerPort=-1
                         inSyncReplicas=1
                         listenPort=10911
                         litePullMessageEnable=true
@@ -125,6 +128,7 @@ class BrokerConfigTest {
                         rejectTransactionMessage=false
                         releaseLocksOnDisconnect=false
                         serverChannelMaxIdleTimeSeconds=120
+                        serverLoadBalancerEnable=true
                         serverSocketBacklog=32768
                         serverSocketRcvBufSize=0
                         serverSocketSndBufSize=0

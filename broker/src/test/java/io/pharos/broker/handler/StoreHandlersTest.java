@@ -103,9 +103,9 @@ class StoreHandlersTest {
     @Test
     void whatThereIsNothingForIsRefusedWithAReasonAndARemedy() {
         assertRefused(
-                broker.ask(401),
+                broker.ask(200_056),
                 3,
-                " request type 401 not supported: consumers pull from this broker, they cannot pop; their mode is PULL");
+                " request type 200056 not supported: there is only one pop implementation here, so there is nothing to roll back");
         assertRefused(
                 broker.ask(1007),
                 3,

@@ -53,6 +53,11 @@ public final class Signatures {
                 || (hasZone(fields) && MessageDigest.isEqual(given, sign(fields, body, credential, ZONE_FIELDS)));
     }
 
+    /** Whether bytes are the signature of a text, as gRPC clients sign the date of a call. Takes constant time. */
+    public static boolean isSignatureOf(String text, byte[] signature, Credential credential) {
+        return MessageDigest.isEqual(signature, credential.mac().doFinal(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
     private static boolean hasZone(ExtFields fields) {
         return ZONE_FIELDS.stream().anyMatch(name -> fields.get(name) != null);
     }

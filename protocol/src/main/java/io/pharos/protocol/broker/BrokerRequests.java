@@ -1,5 +1,6 @@
 package io.pharos.protocol.broker;
 
+import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.RemoveTimers;
@@ -78,12 +79,23 @@ public final class BrokerRequests {
             GroupForbidden.SPEC,
             PullMessage.LITE,
             RecallMessage.SPEC,
+            QueryAssignment.SPEC,
+            SetRequestMode.SPEC,
+            GetAllRequestModes.SPEC,
             GetBrokerHaStatus.SPEC,
             SkipDelayedMessages.SPEC,
             ListTransactions.SPEC,
             ResolveTransaction.SPEC,
             ListTimers.SPEC,
-            RemoveTimers.SPEC);
+            RemoveTimers.SPEC,
+            GetGrpcEndpoint.SPEC,
+            PopMessage.SPEC,
+            AckMessage.SPEC,
+            PeekMessage.SPEC,
+            ChangeInvisibleTime.SPEC,
+            PopNotification.SPEC,
+            PollingInfo.SPEC,
+            BatchAck.SPEC);
 
     private BrokerRequests() {}
 }

@@ -1,0 +1,164 @@
+package io.pharos.broker;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.registration.NameServerStatus;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Gate;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.internal.PortGuard;
+import io.pharos.server.AccessSetup;
+import io.pharos.server.RemotingSetup;
+import io.pharos.server.ServerMetrics;
+import io.pharos.server.access.Credentials;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects front ends other than remoting to a broker. Thread-safe. */
+final class FrontEnds implements BrokerCore {
+    private final Supplier<BrokerConfig> config;
+    private final BrokerFiles files;
+    private final BrokerThreads threads;
+    private final AccessSetup access;
+    private final Clients clients;
+    private final ClusterClient cluster;
+    private final CompletableFuture<RemotingServer> server;
+    private final @Nullable Gate clientGate;
+    private volatile int grpcPort;
+    private volatile Runnable stopGrpc = () -> {};
+
+    /** {@code server} completes before any front end starts. */
+    FrontEnds(
+            Supplier<BrokerConfig> config,
+            BrokerFiles files,
+            BrokerThreads threads,
+            AccessSetup access,
+            Clients clients,
+            NameServers nameServers,
+            CompletableFuture<RemotingServer> server) {
+        this.config = config;
+        this.files = files;
+        this.threads = threads;
+        this.access = access;
+        this.clients = clients;
+        this.server = server;
+        clientGate = access.rules().gate(HeartBeat.SPEC);
+        cluster = new ClusterClient(
+                RemotingSetup.ofClient(config.get()),
+                () -> nameServers.status().stream()
+                        .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
+                        .map(NameServerStatus::address)
+                        .toList(),
+                access.peerCredential(),
+                threads.clock(),
+                threads.timer());
+    }
+
+    void enter(RequestTable.Builder table) {
+        table.onEventLoop(
+                GetGrpcEndpoint.SPEC,
+                Handler.answering((request, exchange) ->
+                        Reply.ok(grpcEndpoint(request.topic()).toExt())));
+    }
+
+    void stop() {
+        stopGrpc.run();
+        cluster.close();
+    }
+
+    @Override
+    public CompletionStage<Reply> dispatch(Connection client, Command request) {
+        return server.join().serve(client, request);
+    }
+
+    @Override
+    public void checkAccess(Connection client, Command request) {
+        if (clientGate != null) {
+            String unused = clientGate.check(client, request);
+        }
+    }
+
+    @Override
+    public @Nullable Credential credential(String accessKey) {
+        Supplier<Credentials> credentials = access.credentials();
+        Credentials.Entry entry = credentials == null ? null : credentials.get().find(accessKey);
+        return entry == null ? null : entry.credential();
+    }
+
+    @Override
+    public void closed(Connection client) {
+        clients.closed(client);
+    }
+
+    @Override
+    public BrokerConfig config() {
+        return config.get();
+    }
+
+    @Override
+    public @Nullable TopicConfig topic(String name) {
+        return files.topics().find(name);
+    }
+
+    @Override
+    public @Nullable GroupConfig group(String name) {
+        return files.groups().find(name);
+    }
+
+    @Override
+    public ClusterClient cluster() {
+        return cluster;
+    }
+
+    @Override
+    public PortGuard portGuard() {
+        return server.join().portGuard();
+    }
+
+    @Override
+    public ServerMetrics metrics() {
+        return threads.metrics();
+    }
+
+    @Override
+    public Clock clock() {
+        return threads.clock();
+    }
+
+    @Override
+    public Scheduler timer() {
+        return threads.timer();
+    }
+
+    @Override
+    public void serveGrpc(int port, Runnable stop) {
+        grpcPort = port;
+        stopGrpc = stop;
+    }
+
+    @Override
+    public GetGrpcEndpoint.Answer grpcEndpoint(String topic) {
+        TopicConfig known = topic(topic);
+        return new GetGrpcEndpoint.Answer(
+                config().get(BrokerKeys.BROKER_IP1),
+                grpcPort,
+                known == null ? "" : known.attributes().getOrDefault("message.type", ""));
+    }
+}

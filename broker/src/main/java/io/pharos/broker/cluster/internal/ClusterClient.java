@@ -1,0 +1,144 @@
+package io.pharos.broker.cluster.internal;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.GetRouteInfo;
+import io.pharos.protocol.route.RouteCodec;
+import io.pharos.protocol.route.TopicRoute;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up topic routes and calls other brokers. It has no threads or connections before its first use. Thread-safe. */
+public final class ClusterClient implements AutoCloseable {
+    private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(1);
+    private static final long REFRESH_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final int MAX_CACHED_ROUTES = 10_000;
+
+    private final RemotingClientConfig config;
+    private final Supplier<List<String>> nameServers;
+    private final @Nullable Supplier<Credential> credential;
+    private final Clock clock;
+    private final Scheduler timer;
+    private final Cache<String, Known> routes = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumSize(MAX_CACHED_ROUTES)
+            .build();
+    private @Nullable RemotingClient client;
+    private boolean closed;
+
+    private record Known(TopicRoute route, long checkedNanos) {}
+
+    /**
+     * Creates the client.
+     *
+     * @param nameServers addresses in the order in which to ask them
+     * @param credential that the broker signs its own requests with; null for none
+     */
+    public ClusterClient(
+            RemotingClientConfig config,
+            Supplier<List<String>> nameServers,
+            @Nullable Supplier<Credential> credential,
+            Clock clock,
+            Scheduler timer) {
+        this.config = config;
+        this.nameServers = nameServers;
+        this.credential = credential;
+        this.clock = clock;
+        this.timer = timer;
+    }
+
+    /** Asks the name servers for a route. If none responds, the last known route is used. Empty if there is none. */
+    public CompletableFuture<Optional<TopicRoute>> route(String topic) {
+        return ask(topic, nameServers.get(), 0, false);
+    }
+
+    /** The last known route, which is refreshed in the background; else as {@link #route}. */
+    public CompletableFuture<Optional<TopicRoute>> cachedRoute(String topic) {
+        Known known = routes.getIfPresent(topic);
+        if (known == null) {
+            return route(topic);
+        }
+        long now = clock.monotonicNanos();
+        if (now - known.checkedNanos > REFRESH_NANOS
+                && routes.asMap().replace(topic, known, new Known(known.route, now))) {
+            CompletableFuture<?> unused = route(topic);
+        }
+        return CompletableFuture.completedFuture(Optional.of(known.route));
+    }
+
+    /** Whether the broker has any name server. */
+    public boolean hasNameServers() {
+        return !nameServers.get().isEmpty();
+    }
+
+    private CompletableFuture<Optional<TopicRoute>> ask(String topic, List<String> servers, int next, boolean unknown) {
+        if (next == servers.size()) {
+            if (unknown) {
+                routes.invalidate(topic);
+            }
+            return CompletableFuture.completedFuture(
+                    Optional.ofNullable(routes.getIfPresent(topic)).map(Known::route));
+        }
+        return callAsBroker(servers.get(next), new GetRouteInfo(topic, true, false, null), ROUTE_TIMEOUT)
+                .handle((response, failure) -> Optional.ofNullable(response))
+                .thenCompose(received -> {
+                    Command response = received.orElse(null);
+                    if (response == null || response.code() != ResponseCode.SUCCESS) {
+                        boolean absent = response != null && response.code() == ResponseCode.TOPIC_NOT_EXIST;
+                        return ask(topic, servers, next + 1, unknown || absent);
+                    }
+                    TopicRoute route = RouteCodec.decode(response.body());
+                    routes.put(topic, new Known(route, clock.monotonicNanos()));
+                    return CompletableFuture.completedFuture(Optional.of(route));
+                });
+    }
+
+    /** Calls a server with the broker's own credential. */
+    public CompletableFuture<Command> callAsBroker(String address, Request request, Duration timeout) {
+        return call(address, credential == null ? request : new SignedRequest(request, credential.get()), timeout);
+    }
+
+    public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
+        try {
+            return client().call(address, request, timeout);
+        } catch (IOException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private synchronized RemotingClient client() throws IOException {
+        if (closed) {
+            throw new IOException("the broker is stopping");
+        }
+        if (client == null) {
+            client = new RemotingClient("cluster", config, clock, timer);
+        }
+        return client;
+    }
+
+    @Override
+    public void close() {
+        RemotingClient started;
+        synchronized (this) {
+            closed = true;
+            started = client;
+        }
+        if (started != null) {
+            started.close();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.pharos.broker.frontend.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.internal.PortGuard;
+import io.pharos.server.ServerMetrics;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry for front ends other than remoting. They translate their calls into the broker's requests, so that each rule
+ * of access, storage and delivery exists once. Thread-safe; no method blocks.
+ */
+public interface BrokerCore {
+    /**
+     * Serves a request in process.
+     *
+     * @return never fails. The caller must release a lent body
+     */
+    CompletionStage<Reply> dispatch(Connection client, Command request);
+
+    /**
+     * Applies the access rules for clients.
+     *
+     * @throws io.pharos.protocol.frame.RequestFailed if they refuse the client
+     */
+    void checkAccess(Connection client, Command request);
+
+    /** The credential with an access key; null if there is none. */
+    @Nullable
+    Credential credential(String accessKey);
+
+    /** A client that sent heartbeats is gone. */
+    void closed(Connection client);
+
+    BrokerConfig config();
+
+    @Nullable
+    TopicConfig topic(String name);
+
+    @Nullable
+    GroupConfig group(String name);
+
+    ClusterClient cluster();
+
+    PortGuard portGuard();
+
+    ServerMetrics metrics();
+
+    Clock clock();
+
+    Scheduler timer();
+
+    /**
+     * Announces the gRPC port to other brokers.
+     *
+     * @param stop is run when the broker stops, after all long polls have ended
+     */
+    void serveGrpc(int port, Runnable stop);
+
+    /** Where this broker serves gRPC, as other brokers are told. */
+    GetGrpcEndpoint.Answer grpcEndpoint(String topic);
+}

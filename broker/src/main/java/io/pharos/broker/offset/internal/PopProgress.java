@@ -1,0 +1,24 @@
+package io.pharos.broker.offset.internal;
+
+import org.jspecify.annotations.Nullable;
+
+/** The progress of pop consumers, which a consumer offset only summarizes. Thread-safe. */
+public interface PopProgress {
+    /** Of a broker without pop. */
+    PopProgress NONE = new PopProgress() {};
+
+    /** How many messages at or after a consumer offset the group has finished. They are no part of its lag. */
+    default long finishedAfter(String group, String topic, int queueId, long consumerOffset) {
+        return 0;
+    }
+
+    /** A group's offsets in a topic were reset. */
+    default void offsetsReset(String group, String topic) {}
+
+    /**
+     * Removes a group's progress before its offsets are deleted or replaced, and waits until that is confirmed.
+     *
+     * @param topic null for all
+     */
+    default void forget(String group, @Nullable String topic) {}
+}

@@ -1,0 +1,198 @@
+package io.pharos.broker.pop.internal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of one queue in arrays sorted by offset, 28 bytes each. Removed leases leave gaps until the arrays are
+ * compacted. Not thread-safe.
+ */
+final class Leases {
+    private static final int BLOCK = 64;
+    private static final int MIN_CAPACITY = 8;
+    private static final int REMOVED = -1;
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final long[] NONE = new long[0];
+
+    private long[] offsets = NONE;
+    private long[] popTimes = NONE;
+    private long[] visibleAts = NONE;
+    private int[] attempts = new int[0];
+
+    /** For each block of slots, a lower bound of their expiry times. */
+    private long[] blockExpiry = NONE;
+
+    /** A lower bound of all expiry times. */
+    private long earliestExpiry = NEVER;
+
+    /** The slots in use are those from first to before end. The first is no gap. */
+    private int first;
+
+    private int end;
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    /** There must be a lease. */
+    long lowestOffset() {
+        return offsets[first];
+    }
+
+    @Nullable
+    Lease find(long offset) {
+        int slot = slotOf(offset);
+        return slot < 0 ? null : at(slot);
+    }
+
+    /** Adds a lease whose offset is higher than all others. */
+    void add(Lease lease) {
+        if (end == offsets.length) {
+            compact();
+        }
+        size++;
+        set(end++, lease);
+    }
+
+    /** Replaces the lease at the same offset. */
+    void replace(Lease lease) {
+        set(slotOf(lease.offset()), lease);
+    }
+
+    /** There must be a lease at the offset. */
+    void remove(long offset) {
+        int slot = slotOf(offset);
+        attempts[slot] = REMOVED;
+        visibleAts[slot] = NEVER;
+        size--;
+        while (first < end && attempts[first] == REMOVED) {
+            first++;
+        }
+        if (size == 0) {
+            first = 0;
+            end = 0;
+            earliestExpiry = NEVER;
+        }
+        if (offsets.length > BLOCK && size < offsets.length / 4) {
+            compact();
+        }
+    }
+
+    /** False if no lease has expired. */
+    boolean mayHaveExpired(long nowMillis) {
+        return earliestExpiry <= nowMillis;
+    }
+
+    /** Expired leases with the lowest offsets. */
+    List<Lease> expired(long nowMillis, int max, LongPredicate skipped) {
+        if (!mayHaveExpired(nowMillis)) {
+            return List.of();
+        }
+        List<Lease> found = new ArrayList<>();
+        long earliest = NEVER;
+        for (int block = first / BLOCK; block * BLOCK < end; block++) {
+            if (found.size() == max) {
+                return found;
+            }
+            if (blockExpiry[block] <= nowMillis) {
+                long exact = NEVER;
+                for (int slot = block * BLOCK; slot < Math.min(end, (block + 1) * BLOCK); slot++) {
+                    exact = Math.min(exact, visibleAts[slot]);
+                    if (visibleAts[slot] <= nowMillis && found.size() < max && !skipped.test(offsets[slot])) {
+                        found.add(at(slot));
+                    }
+                }
+                blockExpiry[block] = exact;
+            }
+            earliest = Math.min(earliest, blockExpiry[block]);
+        }
+        earliestExpiry = earliest;
+        return found;
+    }
+
+    /** All leases in order of offset; valid until the next change. */
+    Stream<Lease> stream() {
+        return IntStream.range(first, end)
+                .filter(slot -> attempts[slot] != REMOVED)
+                .mapToObj(this::at);
+    }
+
+    void write(Encoder out) {
+        out.number(size);
+        long offset = 0;
+        long popTime = 0;
+        long visibleAt = 0;
+        for (int slot = first; slot < end; slot++) {
+            if (attempts[slot] != REMOVED) {
+                out.number(offsets[slot] - offset)
+                        .number(popTimes[slot] - popTime)
+                        .number(visibleAts[slot] - visibleAt)
+                        .number(attempts[slot]);
+                offset = offsets[slot];
+                popTime = popTimes[slot];
+                visibleAt = visibleAts[slot];
+            }
+        }
+    }
+
+    static Leases read(Decoder in) {
+        Leases leases = new Leases();
+        Lease last = new Lease(0, 0, 0, 0);
+        for (int left = in.count(); left > 0; left--) {
+            last = new Lease(
+                    last.offset() + in.number(), last.popTime() + in.number(), last.visibleAt() + in.number(), (int)
+                            in.number());
+            leases.add(last);
+        }
+        return leases;
+    }
+
+    private int slotOf(long offset) {
+        int slot = Arrays.binarySearch(offsets, first, end, offset);
+        return slot >= 0 && attempts[slot] != REMOVED ? slot : -1;
+    }
+
+    private Lease at(int slot) {
+        return new Lease(offsets[slot], popTimes[slot], visibleAts[slot], attempts[slot]);
+    }
+
+    private void set(int slot, Lease lease) {
+        offsets[slot] = lease.offset();
+        popTimes[slot] = lease.popTime();
+        visibleAts[slot] = lease.visibleAt();
+        attempts[slot] = lease.attempts();
+        blockExpiry[slot / BLOCK] = Math.min(blockExpiry[slot / BLOCK], lease.visibleAt());
+        earliestExpiry = Math.min(earliestExpiry, lease.visibleAt());
+    }
+
+    /** Closes the gaps and leaves room for half as many leases again. */
+    private void compact() {
+        int kept = 0;
+        for (int slot = first; slot < end; slot++) {
+            if (attempts[slot] != REMOVED) {
+                offsets[kept] = offsets[slot];
+                popTimes[kept] = popTimes[slot];
+                visibleAts[kept] = visibleAts[slot];
+                attempts[kept++] = attempts[slot];
+            }
+        }
+        first = 0;
+        end = kept;
+        int capacity = kept + kept / 2 + MIN_CAPACITY;
+        offsets = Arrays.copyOf(offsets, capacity);
+        popTimes = Arrays.copyOf(popTimes, capacity);
+        visibleAts = Arrays.copyOf(visibleAts, capacity);
+        attempts = Arrays.copyOf(attempts, capacity);
+        blockExpiry = new long[capacity / BLOCK + 1];
+        Arrays.fill(blockExpiry, NEVER);
+        for (int slot = 0; slot < end; slot++) {
+            blockExpiry[slot / BLOCK] = Math.min(blockExpiry[slot / BLOCK], visibleAts[slot]);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.remoting.Connection;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A pop or a notification request on its way to a result.
+ *
+ * @param notifyOnly whether it only waits until {@link Popped#remaining} is positive
+ * @param deadlineNanos monotonic time at which it stops waiting
+ * @param consumer nothing is delivered once this is closed
+ */
+record Poll(
+        PopMessage request,
+        PopFilter filter,
+        boolean notifyOnly,
+        long deadlineNanos,
+        Connection consumer,
+        CompletableFuture<Popped> result) {
+    private static final int CHARS_PER_SLOT = 32;
+    private static final long HASH_MULTIPLIER = 0x100000001B3L;
+
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0 || !consumer.isOpen();
+    }
+
+    /** Whether no other poll can find a message when this one finds none. */
+    boolean seesEverything() {
+        return request.queueId() < 0 && !request.ordered() && !notifyOnly;
+    }
+
+    /** Its share of the limit on waiting polls, by the memory that it keeps. */
+    int slots() {
+        return 1 + filter.chars() / CHARS_PER_SLOT;
+    }
+
+    /** Of the attempt id of an ordered pop; 0 for none. */
+    long attemptHash() {
+        String id = request.attemptId();
+        return id == null || !request.ordered()
+                ? 0
+                : id.chars().asLongStream().reduce(0, (hash, c) -> (hash ^ c) * HASH_MULTIPLIER);
+    }
+}

@@ -1,0 +1,344 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.frame.RequestFailed;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the polls of one group in one topic, one at a time, and holds those that must wait. Whichever thread finds the
+ * poller idle runs it, and passes it on when a poll needs the disk or a filter. Thread-safe.
+ */
+final class Poller {
+    private static final int POLLS_PER_TURN = 16;
+    private static final long ALIGN_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final GroupTopic key;
+    private final PopContext context;
+    private final PollQuota quota;
+    private final AtomicInteger slots = new AtomicInteger();
+
+    /** Polls that have not been tried yet. */
+    private final Deque<Poll> fresh = new ArrayDeque<>();
+
+    /** Polls that are tried again after a wake-up. */
+    private final Deque<Poll> woken = new ArrayDeque<>();
+
+    private final Deque<Poll> waiting = new ArrayDeque<>();
+    private boolean running;
+    private boolean signalled;
+    private boolean retired;
+
+    private volatile boolean hasOrderedPolls;
+    private volatile boolean mustAlign = true;
+    private volatile boolean stopped;
+
+    // Used only by the running thread.
+    private long alignedNanos;
+    private int rotation = ThreadLocalRandom.current().nextInt(1 << 16);
+
+    Poller(GroupTopic key, PopContext context, PollQuota quota) {
+        this.key = key;
+        this.context = context;
+        this.quota = quota;
+    }
+
+    /** Returns false if this poller is retired, so that the caller needs a new one. */
+    boolean add(Poll poll) {
+        synchronized (this) {
+            if (retired) {
+                return false;
+            }
+            quota.acquire(slots.get(), poll.slots());
+            slots.addAndGet(poll.slots());
+        }
+        CompletableFuture<?> unused = poll.result().whenComplete((result, failure) -> {
+            slots.addAndGet(-poll.slots());
+            quota.release(poll.slots());
+        });
+        if (poll.request().ordered()) {
+            hasOrderedPolls = true;
+        }
+        if (enqueue(poll)) {
+            run(Lane.EVENT_LOOP);
+        }
+        return true;
+    }
+
+    /** Returns whether the caller must run the poller. */
+    private synchronized boolean enqueue(Poll poll) {
+        fresh.add(poll);
+        boolean wasIdle = !running;
+        running = true;
+        return wasIdle;
+    }
+
+    /** A message may have become available. */
+    void wakeUp() {
+        synchronized (this) {
+            signalled = running || !waiting.isEmpty();
+            if (running || !signalled) {
+                return;
+            }
+            running = true;
+        }
+        runOn(Lane.EVENT_LOOP);
+    }
+
+    /** An acknowledgement may have unblocked a queue. */
+    void acknowledged() {
+        if (hasOrderedPolls) {
+            wakeUp();
+        }
+    }
+
+    /** The consumer offsets were changed from outside. */
+    void realign() {
+        mustAlign = true;
+        wakeUp();
+    }
+
+    void wakeUpIfLeasesExpired(long nowMillis) {
+        if (slots.get() > 0
+                && context.state().of(key).values().stream().anyMatch(queue -> queue.mayHaveExpired(nowMillis))) {
+            wakeUp();
+        }
+    }
+
+    /** Ends the polls that have waited long enough, and returns whether the poller has retired for lack of work. */
+    boolean expire(long nowNanos) {
+        List<Poll> overdue = new ArrayList<>();
+        boolean idle;
+        synchronized (this) {
+            waiting.removeIf(poll -> (stopped || poll.isOverdue(nowNanos)) && overdue.add(poll));
+            idle = !running && slots.get() == 0;
+            retired |= idle;
+        }
+        overdue.forEach(poll -> poll.result().complete(Popped.NOTHING));
+        return idle;
+    }
+
+    /** Ends all waiting polls, and holds no more. */
+    void stop() {
+        stopped = true;
+        expire(0);
+    }
+
+    synchronized int waitingFor(int queueId) {
+        return (int) Stream.concat(waiting.stream(), woken.stream())
+                .filter(poll -> poll.request().queueId() == queueId)
+                .count();
+    }
+
+    private void runOn(Lane lane) {
+        try {
+            context.executor(lane).execute(() -> run(lane));
+        } catch (RejectedExecutionException full) {
+            List<Poll> refused = new ArrayList<>();
+            synchronized (this) {
+                for (Deque<Poll> polls : List.of(fresh, woken, waiting)) {
+                    refused.addAll(polls);
+                    polls.clear();
+                }
+                running = false;
+            }
+            refused.forEach(poll -> poll.result().completeExceptionally(full));
+        }
+    }
+
+    private void run(Lane lane) {
+        for (int served = 0; served < POLLS_PER_TURN; served++) {
+            Poll poll = next();
+            if (poll == null) {
+                return;
+            }
+            try {
+                if (!serve(poll, lane)) {
+                    return;
+                }
+            } catch (IOException failure) {
+                poll.result().completeExceptionally(PopService.unreadable(failure));
+            } catch (RuntimeException | Error failure) {
+                poll.result().completeExceptionally(failure);
+            }
+        }
+        runOn(Lane.EVENT_LOOP);
+    }
+
+    private synchronized @Nullable Poll next() {
+        if (signalled && woken.isEmpty() && fresh.isEmpty()) {
+            signalled = false;
+            woken.addAll(waiting);
+            waiting.clear();
+        }
+        Poll poll = woken.isEmpty() ? fresh.poll() : woken.poll();
+        running = poll != null;
+        return poll;
+    }
+
+    /** Returns false if another thread continues to run the poller. */
+    private boolean serve(Poll poll, Lane lane) throws IOException {
+        if (!poll.consumer().isOpen()) {
+            poll.result().complete(Popped.NOTHING);
+            return true;
+        }
+        List<GroupQueue> all =
+                context.rules().queues(key.group(), key.topic(), poll.request().queueId());
+        long nowNanos = context.setup().clock().monotonicNanos();
+        if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
+            if (!lane.allows(Lane.DISK)
+                    && all.stream().anyMatch(queue -> context.store().isUnopened(queue.topic(), queue.queueId()))) {
+                return passOn(poll, Lane.DISK);
+            }
+            if (poll.notifyOnly()) {
+                return notifyOrHold(poll, all);
+            }
+            mustAlign = false;
+            alignedNanos = nowNanos;
+            if (!align(poll, all)) {
+                return false;
+            }
+        }
+        return pop(
+                poll, lane, PopService.select(all, key.topic(), poll.request().queueId()));
+    }
+
+    /** Returns false if the poller pauses until the queues are aligned. */
+    private boolean align(Poll poll, List<GroupQueue> queues) {
+        CompletableFuture<Void> aligned;
+        try {
+            aligned = context.offsets().align(queues, poll.request().fromOldest());
+        } catch (IOException failure) {
+            aligned = CompletableFuture.failedFuture(PopService.unreadable(failure));
+        } catch (RuntimeException failure) {
+            aligned = CompletableFuture.failedFuture(failure);
+        }
+        if (aligned.isDone() && !aligned.isCompletedExceptionally()) {
+            return true;
+        }
+        CompletableFuture<Void> unused = aligned.whenComplete((done, failure) -> {
+            if (failure == null) {
+                passOn(poll, Lane.EVENT_LOOP);
+            } else {
+                mustAlign = true;
+                poll.result().completeExceptionally(failure);
+                runOn(Lane.EVENT_LOOP);
+            }
+        });
+        return false;
+    }
+
+    private boolean pop(Poll poll, Lane lane, List<GroupQueue> queues) throws IOException {
+        boolean mayLeaseNew = context.hasRoomForLeases(key);
+        PopPlan plan = new PopPlan(context, poll, lane, this::wakeUp);
+        boolean hasNewQueues = false;
+        int first = rotation++ & Integer.MAX_VALUE;
+        try {
+            for (int i = 0; i < queues.size() && !plan.isFull(); i++) {
+                GroupQueue queue = queues.get((first % queues.size() + i) % queues.size());
+                PopQueue state = context.state().find(queue);
+                if (state == null) {
+                    hasNewQueues = true;
+                } else {
+                    plan.add(queue, state, mayLeaseNew);
+                }
+            }
+        } catch (IOException | RuntimeException failure) {
+            plan.abandon();
+            throw failure;
+        }
+        if (hasNewQueues) {
+            mustAlign = true;
+        }
+        if (!plan.isEmpty()) {
+            CompletableFuture<?> unused =
+                    plan.commit().whenComplete((popped, failure) -> finish(poll, popped, failure));
+            return true;
+        }
+        plan.abandon();
+        if (plan.logFailure() != null) {
+            poll.result().completeExceptionally(plan.logFailure());
+            return true;
+        }
+        Lane needed = hasNewQueues ? Lane.DISK : plan.needed();
+        if (needed != null && !(lane.allows(needed) && isLate(poll))) {
+            return passOn(poll, needed);
+        }
+        if (!mayLeaseNew) {
+            throw new RequestFailed(
+                    PopCodes.POLLING_FULL,
+                    "group[" + key.group() + "] has " + context.state().leaseCount(key)
+                            + " unacknowledged messages in topic[" + key.topic() + "], which is its limit;"
+                            + " acknowledge them, or raise the broker's PHAROS_HEAP");
+        }
+        if (needed != null) {
+            wakeUp();
+        }
+        hold(poll);
+        return true;
+    }
+
+    /** Whether a poll has skipped messages for so long that its consumer needs a response. */
+    private boolean isLate(Poll poll) {
+        return stopped || poll.isOverdue(context.setup().clock().monotonicNanos() - ALIGN_PERIOD_NANOS);
+    }
+
+    private void finish(Poll poll, @Nullable Popped popped, @Nullable Throwable failure) {
+        if (popped == null) {
+            poll.result().completeExceptionally(failure);
+        } else if (!popped.deliveries().isEmpty()) {
+            poll.result().complete(popped);
+        } else if (enqueue(poll)) {
+            runOn(Lane.EVENT_LOOP);
+        }
+    }
+
+    private boolean notifyOrHold(Poll poll, List<GroupQueue> all) throws IOException {
+        long nowMillis = context.setup().clock().wallMillis();
+        long available = 0;
+        for (GroupQueue queue :
+                PopService.select(all, key.topic(), poll.request().queueId())) {
+            PopQueue.Offer offer = PopService.preview(context, queue, nowMillis, poll);
+            long max = context.store().maxOffset(queue.topic(), queue.queueId());
+            available += offer.due().size() + (offer.next() < 0 ? 0 : Math.max(0, max - offer.next()));
+        }
+        if (available > 0) {
+            poll.result().complete(new Popped(0, List.of(), available, List.of()));
+        } else {
+            hold(poll);
+        }
+        return true;
+    }
+
+    private void hold(Poll poll) {
+        synchronized (this) {
+            if (!stopped && !poll.isOverdue(context.setup().clock().monotonicNanos())) {
+                waiting.add(poll);
+                if (poll.seesEverything()) {
+                    waiting.addAll(woken);
+                    woken.clear();
+                }
+                return;
+            }
+        }
+        poll.result().complete(Popped.NOTHING);
+    }
+
+    private boolean passOn(Poll poll, Lane lane) {
+        synchronized (this) {
+            woken.addFirst(poll);
+        }
+        runOn(lane);
+        return false;
+    }
+}

@@ -1,0 +1,22 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.store.MessageStore;
+import java.util.concurrent.Executor;
+
+/** The parts that all pops share. */
+record PopContext(
+        PopState state, PopLog log, PopOffsets offsets, MessageStore store, PopRules rules, PopService.Setup setup) {
+    Executor executor(Lane lane) {
+        return switch (lane) {
+            case EVENT_LOOP -> setup.loop();
+            case DISK -> setup.disk();
+            case FILTER -> setup.filters().executor();
+        };
+    }
+
+    /** Whether a group may lease new messages: it may hold no more than remain for all others. */
+    boolean hasRoomForLeases(GroupTopic key) {
+        long free = setup.limits().leases() - state.leaseCount();
+        return state.leaseCount() < free || state.leaseCount(key) < free;
+    }
+}

@@ -1,0 +1,175 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.broker.pull.PullObserver;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.BatchAck;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.broker.PopReceipt;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.LentBody;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RequestTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** The requests of pop consumers. */
+public final class PopHandlers {
+    private final PopService service;
+    private final PullObserver observer;
+
+    /** {@code observer} is notified of delivered messages. */
+    public PopHandlers(PopService service, PullObserver observer) {
+        this.service = service;
+        this.observer = observer;
+    }
+
+    /** {@code disk} runs peeks. */
+    public void enter(RequestTable.Builder table, Executor disk) {
+        table.onEventLoop(PopMessage.SPEC, this::pop)
+                .onEventLoop(AckMessage.SPEC, (request, exchange) -> ack(request))
+                .onEventLoop(BatchAck.SPEC, (request, exchange) -> ack(request))
+                .onEventLoop(ChangeInvisibleTime.SPEC, (request, exchange) -> change(request))
+                .onEventLoop(PopNotification.SPEC, this::awaitMessages)
+                .onEventLoop(
+                        PollingInfo.SPEC,
+                        Handler.answering(
+                                (request, exchange) -> Reply.ok(PollingInfo.answer(service.waitingPolls(request)))))
+                .on(disk, PeekMessage.SPEC, Handler.answering((request, exchange) -> peek(request)));
+    }
+
+    private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
+        return service.pop(request, exchange.connection()).thenApply(popped -> {
+            if (popped.deliveries().isEmpty()) {
+                return nothing(PopCodes.POLLING_TIMEOUT, popped);
+            }
+            StringBuilder starts = new StringBuilder();
+            StringBuilder offsets = new StringBuilder();
+            List<Popped.Delivery> all = popped.deliveries();
+            for (int from = 0, to = 0; from < all.size(); from = to) {
+                GroupQueue queue = all.get(from).queue();
+                String prefix =
+                        (from == 0 ? "" : ";") + PopReceipt.retryFlag(queue.topic()) + " " + queue.queueId() + " ";
+                starts.append(prefix).append(all.get(from).record().queueOffset());
+                int bytes = 0;
+                for (; to < all.size() && all.get(to).queue().equals(queue); to++) {
+                    offsets.append(to == from ? prefix : ",")
+                            .append(all.get(to).record().queueOffset());
+                    bytes += all.get(to).record().size();
+                }
+                observer.given(queue.group(), queue.topic(), queue.queueId(), to - from, bytes);
+            }
+            return found(
+                    popped,
+                    new PopMessage.Answer(
+                            popped.popTime(),
+                            request.invisibleMillis(),
+                            request.ordered() ? PopReceipt.ORDERED : 0,
+                            popped.remaining(),
+                            starts.toString(),
+                            offsets.toString()));
+        });
+    }
+
+    private Reply peek(PeekMessage request) {
+        Popped popped = service.peek(request);
+        return popped.deliveries().isEmpty()
+                ? nothing(ResponseCode.PULL_NOT_FOUND, popped)
+                : found(popped, new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null));
+    }
+
+    private static Reply nothing(int code, Popped popped) {
+        popped.release();
+        return new Reply(
+                code, "NO_MESSAGE_IN_QUEUE", new PopMessage.Answer(0, 0, 0, 0, null, null).toExt(), Command.NO_BODY);
+    }
+
+    private static Reply found(Popped popped, PopMessage.Answer answer) {
+        List<ByteBuffer> parts = new ArrayList<>(popped.deliveries().size());
+        for (Popped.Delivery delivery : popped.deliveries()) {
+            MessageRecord record = delivery.record();
+            if (delivery.retries() == 0) {
+                parts.add(record.bytes());
+            } else {
+                parts.addAll(Records.withReconsumeTimes(record, record.reconsumeTimes() + delivery.retries()));
+            }
+        }
+        return new Reply(
+                ResponseCode.SUCCESS, "FOUND", answer.toExt(), Command.NO_BODY, new LentBody(parts, popped::release));
+    }
+
+    private CompletionStage<Reply> ack(AckMessage request) {
+        return service.ack(
+                        queueOf(request),
+                        List.of(request.offset()),
+                        request.receipt().popTime())
+                .thenApply(done -> Reply.OK);
+    }
+
+    private CompletionStage<Reply> ack(BatchAck request) {
+        if (request.entries().isEmpty()) {
+            throw new RequestFailed(PopCodes.NO_MESSAGE, "the batch names no message");
+        }
+        return CompletableFuture.allOf(request.entries().stream()
+                        .map(entry -> service.ack(
+                                queueOf(AckMessage.of(entry.group(), entry.topic(), entry.receipt())),
+                                entry.offsets(),
+                                entry.receipt().popTime()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> Reply.OK);
+    }
+
+    private CompletionStage<Reply> change(ChangeInvisibleTime request) {
+        AckMessage delivery = request.delivery();
+        PopReceipt receipt = delivery.receipt();
+        return service.changeInvisibleTime(
+                        queueOf(delivery),
+                        delivery.offset(),
+                        receipt.popTime(),
+                        request.invisibleMillis(),
+                        request.suspend())
+                .thenApply(visibleAt -> Reply.ok(new ChangeInvisibleTime.Answer(
+                                receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId())
+                        .toExt()));
+    }
+
+    private CompletionStage<Reply> awaitMessages(PopNotification request, Exchange exchange) {
+        try {
+            return service.awaitMessages(request, exchange.connection())
+                    .thenApply(found -> Reply.ok(PopNotification.answer(found, false)));
+        } catch (RequestFailed refusal) {
+            if (refusal.code() != PopCodes.POLLING_FULL) {
+                throw refusal;
+            }
+            return CompletableFuture.completedFuture(Reply.ok(PopNotification.answer(false, true)));
+        }
+    }
+
+    /**
+     * Clients take each record of a retry topic for a pop retry. When they pop from such a topic itself, they put another
+     * prefix in front of its name.
+     */
+    private static GroupQueue queueOf(AckMessage request) {
+        String topic = request.topic();
+        int inner = Names.RETRY.length() + request.group().length() + 1;
+        return new GroupQueue(
+                request.group(),
+                topic.startsWith(Names.RETRY) && topic.startsWith(Names.RETRY, inner) ? topic.substring(inner) : topic,
+                request.queueId());
+    }
+}

@@ -1,0 +1,157 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.broker.offset.Offsets;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Names;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps consumer offsets and the pop state in step. A group's offset is that of its oldest unacknowledged message, so
+ * a drain waits for it, and a pull consumer or Apache RocketMQ can take over without loss. Thread-safe.
+ */
+final class PopOffsets {
+    private static final Logger LOG = LoggerFactory.getLogger(PopOffsets.class);
+
+    private final PopState state;
+    private final PopLog log;
+    private final Offsets offsets;
+    private final MessageStore store;
+    private final int maxQueues;
+    private final LogLimiter noise;
+
+    PopOffsets(PopState state, PopLog log, Offsets offsets, MessageStore store, int maxQueues, LogLimiter noise) {
+        this.state = state;
+        this.log = log;
+        this.offsets = offsets;
+        this.store = store;
+        this.maxQueues = maxQueues;
+        this.noise = noise;
+    }
+
+    /**
+     * Starts the queues that have no pop state, and follows offset resets and the progress of pull consumers.
+     *
+     * @param fromOldest whether a group that is new to the topic starts at the oldest message
+     */
+    CompletableFuture<Void> align(List<GroupQueue> queues, boolean fromOldest) throws IOException {
+        List<PopChange.Seek> seeks = new ArrayList<>();
+        // Queues that were added to a topic hold only messages that are newer than the group.
+        boolean skipOld =
+                !fromOldest && queues.stream().allMatch(queue -> state.find(queue) == null && committed(queue) < 0);
+        for (GroupQueue queue : queues) {
+            long target = target(queue, skipOld);
+            if (target >= 0) {
+                seeks.add(new PopChange.Seek(queue, target));
+            }
+        }
+        long added =
+                seeks.stream().filter(seek -> state.find(seek.queue()) == null).count();
+        if (added > 0 && state.queueCount() + added > maxQueues) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    "this broker keeps pop state for at most " + maxQueues
+                            + " queues of groups; delete unused groups, or raise PHAROS_HEAP");
+        }
+        CompletableFuture<?>[] applied = seeks.stream()
+                .map(seek -> log.add(seek).thenRun(() -> followed(seek)))
+                .toArray(CompletableFuture<?>[]::new);
+        log.flush();
+        return CompletableFuture.allOf(applied);
+    }
+
+    /** Where a queue must be moved; -1 if it is in the right place. */
+    private long target(GroupQueue queue, boolean skipOld) throws IOException {
+        long max = store.maxOffset(queue.topic(), queue.queueId());
+        long committed = committed(queue);
+        PopQueue known = state.find(queue);
+        if (known != null && reset(queue) < 0) {
+            PopQueue.Position position = known.position();
+            if (committed <= position.cursor() && position.cursor() <= max) {
+                if (committed < position.consumed()) {
+                    state.changed().add(queue);
+                }
+                return -1;
+            }
+        }
+        return committed >= 0 ? Math.min(committed, max) : initial(queue, skipOld);
+    }
+
+    /** Source: Apache RocketMQ's {@code PopMessageProcessor.getInitOffset}. */
+    private long initial(GroupQueue queue, boolean skipOld) throws IOException {
+        String topic = queue.topic();
+        long min = store.minOffset(topic, queue.queueId());
+        boolean young = min == 0 && store.isInMemory(topic, queue.queueId(), 0);
+        return !skipOld || young || topic.startsWith(Names.RETRY)
+                ? min
+                : Math.max(min, store.maxOffset(topic, queue.queueId()) - 1);
+    }
+
+    /** Where the next pop would start in a queue without pop state. */
+    long start(GroupQueue queue) throws IOException {
+        return Math.max(committed(queue), store.minOffset(queue.topic(), queue.queueId()));
+    }
+
+    /** Whether the pop state of a queue is outdated by an offset reset. */
+    boolean isReset(GroupQueue queue) {
+        return reset(queue) >= 0;
+    }
+
+    /** Synchronized with {@link #publish(GroupQueue)}, which must not store a position from before the reset. */
+    private synchronized void followed(PopChange.Seek seek) {
+        GroupQueue queue = seek.queue();
+        if (reset(queue) == seek.offset()) {
+            offsets.followReset(queue.group(), queue.topic(), queue.queueId());
+        }
+        publish(queue);
+    }
+
+    /** Updates the consumer offsets of all queues that have changed. */
+    void publish() {
+        for (GroupQueue queue : state.changed()) {
+            state.changed().remove(queue);
+            try {
+                publish(queue);
+            } catch (RequestFailed | UncheckedIOException failure) {
+                if (noise.allows()) {
+                    LOG.warn("consumer offset not updated queue=[{}] reason=[{}]", queue, failure.getMessage());
+                }
+            }
+        }
+    }
+
+    private synchronized void publish(GroupQueue queue) {
+        PopQueue known = state.find(queue);
+        if (known != null && !isReset(queue)) {
+            PopQueue.Position position = known.position();
+            offsets.pulled(queue.group(), queue.topic(), queue.queueId(), 0, position.cursor());
+            offsets.commit(queue.group(), queue.topic(), queue.queueId(), position.consumed());
+        }
+    }
+
+    /** How many messages at or after a consumer offset are acknowledged or were skipped by the filter. */
+    long acknowledgedAfter(GroupQueue queue, long committed) {
+        PopQueue known = state.find(queue);
+        if (known == null || isReset(queue)) {
+            return 0;
+        }
+        PopQueue.Position position = known.position();
+        return Math.max(0, position.cursor() - position.leases() - committed);
+    }
+
+    private long committed(GroupQueue queue) {
+        return offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(-1);
+    }
+
+    private long reset(GroupQueue queue) {
+        return offsets.findReset(queue.group(), queue.topic(), queue.queueId()).orElse(-1);
+    }
+}

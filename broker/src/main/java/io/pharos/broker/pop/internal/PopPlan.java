@@ -1,0 +1,252 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
+import io.pharos.store.Found;
+import io.pharos.store.MessageStore;
+import io.pharos.store.TagFilter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Selects the messages of one pop and leases them. Used by one thread at a time. */
+final class PopPlan {
+    private static final Logger LOG = LoggerFactory.getLogger(PopPlan.class);
+    private static final int MAX_BYTES = 1024 * 1024;
+
+    /** A dead letter that could not be stored is tried again after this time. */
+    private static final long DEAD_LETTER_LEASE_MILLIS = 30_000;
+
+    private final PopContext context;
+    private final Poll poll;
+    private final Lane lane;
+    private final Runnable wakeUp;
+    private final long nowMillis;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Found> reads = new ArrayList<>();
+    private long popTime;
+    private int messages;
+    private int bytes;
+    private long remaining;
+    private @Nullable Lane needed;
+    private volatile @Nullable Throwable logFailure;
+
+    /**
+     * Messages of one queue that one change leases.
+     *
+     * @param to the cursor after new messages; -1 for redelivered ones
+     */
+    private record Part(GroupQueue key, PopQueue queue, PopQueue.Offer offer, long to, List<Popped.Delivery> messages) {
+        List<Long> offsets() {
+            return messages.stream()
+                    .map(message -> message.record().queueOffset())
+                    .toList();
+        }
+    }
+
+    /** {@code wakeUp} is called when a queue may offer messages again. */
+    PopPlan(PopContext context, Poll poll, Lane lane, Runnable wakeUp) {
+        this.context = context;
+        this.poll = poll;
+        this.lane = lane;
+        this.wakeUp = wakeUp;
+        nowMillis = context.setup().clock().wallMillis();
+        popTime = nowMillis;
+    }
+
+    boolean isEmpty() {
+        return messages == 0;
+    }
+
+    boolean isFull() {
+        return messages >= poll.request().maxMessages() || bytes >= MAX_BYTES;
+    }
+
+    /** Where a further attempt may find more; null if the queues have nothing more. */
+    @Nullable
+    Lane needed() {
+        return needed;
+    }
+
+    /** Why a change of this plan was not stored; null if none has failed so far. */
+    @Nullable
+    Throwable logFailure() {
+        return logFailure;
+    }
+
+    /** Adds a queue's expired messages, or else its new ones. */
+    void add(GroupQueue key, PopQueue queue, boolean mayLeaseNew) throws IOException {
+        int room = poll.request().maxMessages() - messages;
+        PopQueue.Offer offer = queue.offer(nowMillis, room, poll.request().ordered(), poll.attemptHash());
+        if (!offer.due().isEmpty()) {
+            addDue(key, queue, offer);
+        }
+        if (offer.next() >= 0 && mayLeaseNew && !isFull()) {
+            addNew(key, queue, offer);
+        }
+    }
+
+    private void addDue(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
+        int maxRetries = context.rules().maxRetries(key.group());
+        List<Popped.Delivery> again = new ArrayList<>();
+        for (Lease lease : offer.due()) {
+            Found found = bytes < MAX_BYTES ? read(key, lease.offset(), 1, TagFilter.ALL) : null;
+            if (found == null) {
+                break;
+            }
+            if (found.messages() == 0) {
+                // Retention has deleted the message, or it is corrupt.
+                submit(queue, offer, new PopChange.Ack(key, List.of(lease.offset()), lease.popTime()), true);
+                continue;
+            }
+            MessageRecord record = Records.of(found.buffers().get(0)).get(0);
+            int retries = offer.repeated() ? Math.max(0, lease.attempts() - 1) : lease.attempts();
+            if (retries <= maxRetries || offer.repeated()) {
+                again.add(new Popped.Delivery(key, record, retries));
+                popTime = Math.max(popTime, lease.popTime() + 1);
+                bytes += record.size();
+            } else if (again.isEmpty() || !poll.request().ordered()) {
+                deadLetter(key, queue, offer, lease, record.physicalOffset());
+                needed = needed == null ? lane : needed;
+                if (poll.request().ordered()) {
+                    break;
+                }
+            } else {
+                break;
+            }
+        }
+        if (!again.isEmpty()) {
+            parts.add(new Part(key, queue, offer, -1, again));
+            messages += again.size();
+        }
+    }
+
+    private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
+        long max = context.store().maxOffset(key.topic(), key.queueId());
+        if (offer.next() >= max) {
+            return;
+        }
+        if (poll.filter().sql() != null && !lane.allows(Lane.FILTER)) {
+            needed = Lane.FILTER;
+            return;
+        }
+        TagFilter filter = poll.filter().forRead(key.topic(), context.setup().filters());
+        Found found = read(key, offer.next(), poll.request().maxMessages() - messages, filter);
+        if (found == null || found.next() <= offer.next()) {
+            return;
+        }
+        remaining += found.max() - found.next();
+        if (found.messages() == 0) {
+            PopChange.Deliver skip =
+                    new PopChange.Deliver(key, offer.next(), found.next(), List.of(), PopChange.Terms.NONE);
+            submit(queue, offer, skip, false);
+            if (found.next() < found.max() && needed == null) {
+                needed = lane;
+            }
+            return;
+        }
+        List<Popped.Delivery> fresh = new ArrayList<>(found.messages());
+        for (ByteBuffer buffer : found.buffers()) {
+            Records.of(buffer).forEach(record -> fresh.add(new Popped.Delivery(key, record, 0)));
+        }
+        parts.add(new Part(key, queue, offer, found.next(), fresh));
+        messages += found.messages();
+        bytes += found.bytes();
+    }
+
+    /** Null if this thread may not wait for the disk. */
+    private @Nullable Found read(GroupQueue key, long offset, int max, TagFilter filter) throws IOException {
+        MessageStore store = context.store();
+        Found found = lane.allows(Lane.DISK)
+                ? store.read(key.topic(), key.queueId(), offset, max, MAX_BYTES, filter)
+                : store.readFromMemory(key.topic(), key.queueId(), offset, max, MAX_BYTES, filter);
+        if (found != null) {
+            reads.add(found);
+        } else if (needed != Lane.FILTER) {
+            needed = Lane.DISK;
+        }
+        return found;
+    }
+
+    /** The broker leases the message itself, so a crash can repeat the dead letter but not lose it. */
+    private void deadLetter(GroupQueue key, PopQueue queue, PopQueue.Offer offer, Lease lease, long physicalOffset) {
+        long ownPopTime = Math.max(nowMillis, lease.popTime() + 1);
+        List<Long> offsets = List.of(lease.offset());
+        PopChange.Terms terms = new PopChange.Terms(ownPopTime, nowMillis + DEAD_LETTER_LEASE_MILLIS, 0);
+        String host = poll.consumer().host();
+        CompletableFuture<?> unused = reserve(
+                        queue, offer, new PopChange.Redeliver(key, offsets, nowMillis, false, terms))
+                .thenCompose(leased -> !leased
+                        ? CompletableFuture.completedFuture(false)
+                        : context.rules()
+                                .deadLetter(key.group(), physicalOffset, host)
+                                .thenCompose(
+                                        stored -> context.log().commit(new PopChange.Ack(key, offsets, ownPopTime))))
+                .whenComplete((acknowledged, failure) -> {
+                    if (failure == null) {
+                        wakeUp.run();
+                    } else if (context.setup().noise().allows()) {
+                        LOG.warn(
+                                "dead letter not stored, will retry queue=[{}] offset=[{}] reason=[{}]",
+                                key,
+                                lease.offset(),
+                                failure.getMessage());
+                    }
+                });
+    }
+
+    private void submit(PopQueue queue, PopQueue.Offer offer, PopChange.OfQueue change, boolean wakes) {
+        CompletableFuture<Boolean> applied = reserve(queue, offer, change);
+        if (wakes) {
+            CompletableFuture<Void> unused = applied.thenRun(wakeUp);
+        }
+    }
+
+    private CompletableFuture<Boolean> reserve(PopQueue queue, PopQueue.Offer offer, PopChange.OfQueue change) {
+        queue.reserve(change, offer);
+        return context.log().add(change).whenComplete((applied, failure) -> {
+            queue.release(change, offer, failure == null && applied);
+            if (failure != null) {
+                logFailure = failure;
+            } else if (!applied) {
+                wakeUp.run();
+            }
+        });
+    }
+
+    /** Ends a plan that delivers nothing. */
+    void abandon() {
+        reads.forEach(Found::release);
+        context.log().flush();
+    }
+
+    /** Leases the messages. The result lacks those that a concurrent change took, and may be empty. */
+    CompletableFuture<Popped> commit() {
+        PopChange.Terms terms =
+                new PopChange.Terms(popTime, popTime + poll.request().invisibleMillis(), poll.attemptHash());
+        List<Popped.Delivery> delivered = new ArrayList<>(messages);
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (Part part : parts) {
+            PopChange.OfQueue change = part.to < 0
+                    ? new PopChange.Redeliver(part.key, part.offsets(), nowMillis, part.offer.repeated(), terms)
+                    : new PopChange.Deliver(part.key, part.offer.next(), part.to, part.offsets(), terms);
+            all = all.thenAcceptBoth(reserve(part.queue, part.offer, change), (earlier, applied) -> {
+                if (applied) {
+                    delivered.addAll(part.messages);
+                }
+            });
+        }
+        context.log().flush();
+        return all.whenComplete((done, failure) -> {
+                    if (failure != null || delivered.isEmpty()) {
+                        reads.forEach(Found::release);
+                    }
+                })
+                .thenApply(done -> new Popped(popTime, delivered, remaining, reads));
+    }
+}

@@ -1,0 +1,173 @@
+package io.pharos.broker.pop.internal;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pop state of a group in one queue. Thread-safe.
+ *
+ * <p>The cursor and the leases are confirmed state. A master also reserves messages while their change is on its way
+ * through the log. Reservations only avoid rejected changes; correctness does not depend on them.
+ */
+final class PopQueue {
+    /** The first offset that was never delivered. */
+    private long cursor;
+
+    private final Leases leases;
+    private long attemptHash;
+
+    private long reservedCursor;
+    private final Set<Long> reservedLeases = new HashSet<>();
+    private int pendingDeliveries;
+
+    /** Counts the times that {@link #reservedCursor} was given up. */
+    private int generation;
+
+    PopQueue(long cursor) {
+        this(cursor, 0, new Leases());
+    }
+
+    private PopQueue(long cursor, long attemptHash, Leases leases) {
+        this.cursor = cursor;
+        this.attemptHash = attemptHash;
+        this.leases = leases;
+    }
+
+    /**
+     * What a pop may deliver.
+     *
+     * @param due leases whose messages come first
+     * @param repeated whether those belong to the same attempt id, and need not have expired
+     * @param next where new messages start; -1 if none may be delivered
+     */
+    record Offer(List<Lease> due, boolean repeated, long next, int generation) {}
+
+    /**
+     * How far the group is.
+     *
+     * @param consumed all messages before this offset are acknowledged
+     */
+    record Position(long consumed, long cursor, int leases) {}
+
+    synchronized Offer offer(long nowMillis, int max, boolean ordered, long popAttemptHash) {
+        long next = Math.max(cursor, reservedCursor);
+        if (!ordered) {
+            return new Offer(leases.expired(nowMillis, max, reservedLeases::contains), false, next, generation);
+        }
+        if (pendingDeliveries == 0 && leases.size() == 0) {
+            return new Offer(List.of(), false, next, generation);
+        }
+        boolean allExpired = leases.stream().allMatch(lease -> lease.isExpired(nowMillis));
+        boolean repeated = !allExpired && popAttemptHash != 0 && popAttemptHash == attemptHash;
+        boolean open = pendingDeliveries == 0 && (allExpired || repeated);
+        return new Offer(open ? leases.stream().limit(max).toList() : List.of(), repeated, -1, generation);
+    }
+
+    /** Keeps other pops away from the messages of a change until {@link #release}. */
+    synchronized void reserve(PopChange.OfQueue change, Offer offer) {
+        if (change instanceof PopChange.Deliver deliver) {
+            pendingDeliveries += deliver.offsets().isEmpty() ? 0 : 1;
+            if (offer.generation == generation) {
+                reservedCursor = deliver.to();
+            }
+        } else if (change instanceof PopChange.Redeliver redeliver) {
+            pendingDeliveries++;
+            reservedLeases.addAll(redeliver.offsets());
+        }
+    }
+
+    synchronized void release(PopChange.OfQueue change, Offer offer, boolean applied) {
+        if (change instanceof PopChange.Deliver deliver) {
+            pendingDeliveries -= deliver.offsets().isEmpty() ? 0 : 1;
+            if (!applied && offer.generation == generation) {
+                reservedCursor = 0;
+                generation++;
+            }
+        } else if (change instanceof PopChange.Redeliver redeliver) {
+            pendingDeliveries--;
+            redeliver.offsets().forEach(reservedLeases::remove);
+        }
+    }
+
+    synchronized boolean apply(PopChange.Deliver change) {
+        if (change.from() != cursor) {
+            return false;
+        }
+        PopChange.Terms terms = change.terms();
+        for (long offset : change.offsets()) {
+            leases.add(new Lease(offset, terms.popTime(), terms.visibleAt(), 1));
+            attemptHash = terms.attemptHash();
+        }
+        cursor = change.to();
+        return true;
+    }
+
+    synchronized boolean apply(PopChange.Redeliver change) {
+        PopChange.Terms terms = change.terms();
+        List<Lease> renewed = new ArrayList<>();
+        for (long offset : change.offsets()) {
+            Lease old = leases.find(offset);
+            if (old == null
+                    || old.popTime() >= terms.popTime()
+                    || !(change.repeated() ? terms.attemptHash() == attemptHash : old.isExpired(change.nowMillis()))) {
+                return false;
+            }
+            int attempts = old.attempts() + (change.repeated() ? 0 : 1);
+            renewed.add(new Lease(offset, terms.popTime(), terms.visibleAt(), attempts));
+        }
+        renewed.forEach(leases::replace);
+        attemptHash = terms.attemptHash();
+        return true;
+    }
+
+    /** Returns false if a message was delivered again meanwhile. The others are acknowledged anyway. */
+    synchronized boolean apply(PopChange.Ack change) {
+        boolean all = true;
+        for (long offset : change.offsets()) {
+            Lease lease = leases.find(offset);
+            if (lease != null && lease.popTime() == change.popTime()) {
+                leases.remove(offset);
+            } else if (lease != null) {
+                all = false;
+            }
+        }
+        return all;
+    }
+
+    synchronized boolean apply(PopChange.Extend change) {
+        Lease old = leases.find(change.offset());
+        if (old == null || old.popTime() != change.popTime()) {
+            return false;
+        }
+        int attempts = change.suspend() ? Math.max(0, old.attempts() - 1) : old.attempts();
+        leases.replace(new Lease(old.offset(), old.popTime(), change.visibleAt(), attempts));
+        return true;
+    }
+
+    synchronized @Nullable Lease lease(long offset) {
+        return leases.find(offset);
+    }
+
+    synchronized int leaseCount() {
+        return leases.size();
+    }
+
+    synchronized Position position() {
+        return new Position(leases.size() == 0 ? cursor : leases.lowestOffset(), cursor, leases.size());
+    }
+
+    synchronized boolean mayHaveExpired(long nowMillis) {
+        return leases.mayHaveExpired(nowMillis);
+    }
+
+    synchronized void write(Encoder out) {
+        leases.write(out.number(cursor).number(attemptHash));
+    }
+
+    static PopQueue read(Decoder in) {
+        return new PopQueue(in.number(), in.number(), Leases.read(in));
+    }
+}

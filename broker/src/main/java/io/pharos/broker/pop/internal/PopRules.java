@@ -1,0 +1,25 @@
+package io.pharos.broker.pop.internal;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** What pops need to know about topics and groups. Thread-safe; never blocks. */
+public interface PopRules {
+    /**
+     * The queues that a group pops from when it names a topic.
+     *
+     * @param queueId must be one of them, or negative
+     * @throws io.pharos.protocol.frame.RequestFailed if the group may not read the topic or queue
+     */
+    List<GroupQueue> queues(String group, String topic, int queueId);
+
+    /** How often a message is delivered again before it becomes a dead letter. */
+    int maxRetries(String group);
+
+    /**
+     * Copies a message to a group's dead letter topic.
+     *
+     * @param host of the consumer whose pop caused it
+     */
+    CompletionStage<?> deadLetter(String group, long physicalOffset, String host);
+}

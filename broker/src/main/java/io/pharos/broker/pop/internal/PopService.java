@@ -1,0 +1,424 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.Records;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.ArrivalListener;
+import io.pharos.store.Found;
+import io.pharos.store.MessageStore;
+import io.pharos.store.TagFilter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Pop, acknowledgement and change of invisible time. Each takes effect once it is confirmed in the log. Thread-safe. */
+public final class PopService implements ArrivalListener, MasterService {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final long MAX_POLL_MILLIS = Duration.ofMinutes(2).toMillis();
+    private static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(30).toMillis();
+    private static final int PEEK_BYTES = 256 * 1024;
+
+    private final PopContext context;
+    private final PollQuota quota;
+
+    /** By topic and group. */
+    private final Map<String, Map<String, Poller>> pollers = new ConcurrentHashMap<>();
+
+    private volatile boolean master;
+    private volatile boolean released;
+    private volatile Scheduler.@Nullable Cancellation ticking;
+
+    /**
+     * Limits for all groups together.
+     *
+     * @param leases unacknowledged messages
+     * @param queues pairs of group and queue with pop state
+     * @param polls pops and notification requests that wait
+     */
+    public record Limits(long leases, int queues, int polls) {}
+
+    /**
+     * Threads and other surroundings.
+     *
+     * @param loop serves polls that were woken
+     * @param timer runs on the same thread as the loop
+     * @param disk reads messages that are not in memory
+     */
+    public record Setup(
+            Clock clock,
+            Executor loop,
+            Scheduler timer,
+            Executor disk,
+            SqlFilters filters,
+            Limits limits,
+            LogLimiter noise) {}
+
+    public PopService(MessageStore store, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
+        PopState state = new PopState();
+        PopLog log = new PopLog(state, writer);
+        PopOffsets popOffsets = new PopOffsets(state, log, offsets, store, setup.limits.queues, setup.noise);
+        context = new PopContext(state, log, popOffsets, store, rules, setup);
+        quota = new PollQuota(setup.limits.polls);
+    }
+
+    /** To be registered with the state log. */
+    public StateComponent component() {
+        return context.log();
+    }
+
+    @Override
+    public synchronized void start() {
+        master = true;
+        if (context.state().queueCount() > 0) {
+            startTicking();
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        master = false;
+        if (ticking != null) {
+            ticking.cancel();
+            ticking = null;
+        }
+        forEachPoller(Poller::stop);
+        pollers.clear();
+    }
+
+    /** Ends all waiting polls and holds no more, because the broker stops. */
+    public void releaseAll() {
+        released = true;
+        forEachPoller(Poller::stop);
+    }
+
+    /** Brings the consumer offsets up to date now. */
+    public void publishOffsets() {
+        if (master) {
+            context.offsets().publish();
+        }
+    }
+
+    CompletableFuture<Popped> pop(PopMessage request, Connection consumer) {
+        if (request.maxMessages() < 1 || request.maxMessages() > PopMessage.MAX_MESSAGES) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "maxMsgNums is " + request.maxMessages() + "; it must be from 1 to " + PopMessage.MAX_MESSAGES);
+        }
+        checkInvisibleTime(request.invisibleMillis());
+        Setup setup = context.setup();
+        PopFilter filter = PopFilter.of(request.expressionType(), request.expression(), setup.filters);
+        String sql = filter.sql();
+        if (sql == null) {
+            return poll(request, filter, false, consumer);
+        }
+        // An invalid expression is refused at once, not when the next message arrives.
+        return CompletableFuture.supplyAsync(() -> setup.filters.get(sql), setup.filters.executor())
+                .thenCompose(compiled -> poll(request, filter, false, consumer));
+    }
+
+    /** Completes with whether a pop may find a message. */
+    CompletableFuture<Boolean> awaitMessages(PopNotification request, Connection consumer) {
+        PopMessage pop = new PopMessage(
+                request.group(),
+                request.topic(),
+                request.queueId(),
+                1,
+                0,
+                request.pollMillis(),
+                0,
+                true,
+                null,
+                null,
+                request.ordered(),
+                request.attemptId());
+        return poll(pop, PopFilter.ALL, true, consumer).thenApply(found -> found.remaining() > 0);
+    }
+
+    private CompletableFuture<Popped> poll(
+            PopMessage request, PopFilter filter, boolean notifyOnly, Connection consumer) {
+        checkMaster();
+        List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
+        long waitMillis = released ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
+        long deadline = context.setup().clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        Poll poll = new Poll(request, filter, notifyOnly, deadline, consumer, new CompletableFuture<>());
+        if (ticking == null) {
+            startTicking();
+        }
+        GroupTopic key = new GroupTopic(request.group(), request.topic());
+        Poller poller = findPoller(key.group(), key.topic());
+        while (poller == null || !poller.add(poll)) {
+            poller = replacePoller(key, poller);
+        }
+        return poll.result();
+    }
+
+    private @Nullable Poller findPoller(String group, String topic) {
+        return pollers.getOrDefault(topic, Map.of()).get(group);
+    }
+
+    private synchronized Poller replacePoller(GroupTopic key, @Nullable Poller retired) {
+        checkMaster();
+        Map<String, Poller> byGroup = pollers.computeIfAbsent(key.topic(), topic -> new ConcurrentHashMap<>());
+        Poller current = byGroup.get(key.group());
+        if (current == null || current.equals(retired)) {
+            current = new Poller(key, context, quota);
+            byGroup.put(key.group(), current);
+        }
+        return current;
+    }
+
+    private synchronized void removePoller(String group, String topic, Poller retired) {
+        Map<String, Poller> byGroup = pollers.get(topic);
+        if (byGroup != null && byGroup.remove(group, retired) && byGroup.isEmpty()) {
+            pollers.remove(topic);
+        }
+    }
+
+    /** Acknowledges messages of one delivery. Repeating it succeeds. Those with a valid receipt count in any case. */
+    CompletableFuture<Void> ack(GroupQueue key, List<Long> offsets, long popTime) {
+        checkMaster();
+        List<Long> held = new ArrayList<>(offsets.size());
+        RequestFailed invalid = null;
+        for (long offset : offsets) {
+            try {
+                if (heldLease(key, offset, popTime) != null) {
+                    held.add(offset);
+                }
+            } catch (RequestFailed refusal) {
+                invalid = refusal;
+            }
+        }
+        CompletableFuture<Void> done = held.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.log().commit(new PopChange.Ack(key, held, popTime)).thenAccept(applied -> {
+                    Poller poller = findPoller(key.group(), key.topic());
+                    if (poller != null) {
+                        poller.acknowledged();
+                    }
+                    if (!applied) {
+                        throw invalidReceipt(key, held.get(0), "the message was delivered again");
+                    }
+                });
+        RequestFailed failure = invalid;
+        return failure == null ? done : done.thenCompose(others -> CompletableFuture.failedFuture(failure));
+    }
+
+    /** Completes with the time at which the message becomes visible. Its receipt stays valid. */
+    CompletableFuture<Long> changeInvisibleTime(
+            GroupQueue key, long offset, long popTime, long invisibleMillis, boolean suspend) {
+        checkMaster();
+        checkInvisibleTime(invisibleMillis);
+        if (heldLease(key, offset, popTime) == null) {
+            throw invalidReceipt(key, offset, "the message is already acknowledged");
+        }
+        long visibleAt = context.setup().clock.wallMillis() + invisibleMillis;
+        return context.log()
+                .commit(new PopChange.Extend(key, offset, popTime, visibleAt, suspend))
+                .thenApply(applied -> {
+                    if (!applied) {
+                        throw invalidReceipt(key, offset, "the message was acknowledged or delivered again");
+                    }
+                    return visibleAt;
+                });
+    }
+
+    /** The lease of a valid receipt; null if the message is already acknowledged. */
+    private @Nullable Lease heldLease(GroupQueue key, long offset, long popTime) {
+        PopQueue queue = context.state().find(key);
+        if (queue == null || offset < 0 || offset >= queue.position().cursor()) {
+            throw invalidReceipt(key, offset, "the message was not delivered, or the group's offset was reset");
+        }
+        Lease lease = queue.lease(offset);
+        if (lease != null && lease.popTime() != popTime) {
+            throw invalidReceipt(key, offset, "the message was delivered again");
+        }
+        if (lease != null && lease.isExpired(context.setup().clock.wallMillis())) {
+            throw invalidReceipt(key, offset, "its invisible time has expired; use a longer one, or extend it in time");
+        }
+        return lease;
+    }
+
+    /** The messages that pops would deliver next. May wait for the disk. */
+    Popped peek(PeekMessage request) {
+        String topic = request.topic();
+        List<GroupQueue> all = context.rules().queues(request.group(), topic, request.queueId());
+        int max = Math.min(request.maxMessages(), PopMessage.MAX_MESSAGES);
+        List<Popped.Delivery> messages = new ArrayList<>();
+        List<Found> reads = new ArrayList<>();
+        long nowMillis = context.setup().clock.wallMillis();
+        long remaining = 0;
+        int bytes = 0;
+        try {
+            for (GroupQueue queue : select(all, topic, request.queueId())) {
+                PopQueue.Offer offer = preview(context, queue, nowMillis, null);
+                long next = Math.max(offer.next(), context.store().minOffset(queue.topic(), queue.queueId()));
+                remaining += offer.due().size() + context.store().maxOffset(queue.topic(), queue.queueId()) - next;
+                for (int i = 0; i <= offer.due().size() && messages.size() < max && bytes < PEEK_BYTES; i++) {
+                    Lease due = i < offer.due().size() ? offer.due().get(i) : null;
+                    Found found = context.store()
+                            .read(
+                                    queue.topic(),
+                                    queue.queueId(),
+                                    due == null ? next : due.offset(),
+                                    due == null ? max - messages.size() : 1,
+                                    PEEK_BYTES,
+                                    TagFilter.ALL);
+                    reads.add(found);
+                    bytes += found.bytes();
+                    found.buffers().stream()
+                            .flatMap(buffer -> Records.of(buffer).stream())
+                            .forEach(record ->
+                                    messages.add(new Popped.Delivery(queue, record, due == null ? 0 : due.attempts())));
+                }
+            }
+        } catch (IOException failure) {
+            reads.forEach(Found::release);
+            throw unreadable(failure);
+        }
+        return new Popped(0, messages, Math.max(0, remaining - messages.size()), reads);
+    }
+
+    /** What a queue offers to a poll, or to an unordered pop, without starting the queue. */
+    static PopQueue.Offer preview(PopContext context, GroupQueue key, long nowMillis, @Nullable Poll poll)
+            throws IOException {
+        PopQueue queue = context.state().find(key);
+        if (queue == null || context.offsets().isReset(key)) {
+            queue = new PopQueue(context.offsets().start(key));
+        }
+        return poll == null
+                ? queue.offer(nowMillis, PopMessage.MAX_MESSAGES, false, 0)
+                : queue.offer(nowMillis, 1, poll.request().ordered(), poll.attemptHash());
+    }
+
+    /** The queues that a request names. Any request reads those of a retry topic too. */
+    static List<GroupQueue> select(List<GroupQueue> all, String topic, int queueId) {
+        return queueId < 0
+                ? all
+                : all.stream()
+                        .filter(queue ->
+                                queue.queueId() == queueId || !queue.topic().equals(topic))
+                        .toList();
+    }
+
+    int waitingPolls(PollingInfo request) {
+        List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
+        Poller poller = findPoller(request.group(), request.topic());
+        return poller == null ? 0 : poller.waitingFor(request.queueId());
+    }
+
+    /** Pops and notification requests without a response yet. */
+    public int waitingPolls() {
+        return quota.used();
+    }
+
+    /** Unacknowledged messages of all groups. */
+    public long unacknowledged() {
+        return context.state().leaseCount();
+    }
+
+    /** How many messages at or after a consumer offset the group has finished. They are no part of its lag. */
+    public long acknowledgedAfter(String group, String topic, int queueId, long committed) {
+        return context.offsets().acknowledgedAfter(new GroupQueue(group, topic, queueId), committed);
+    }
+
+    /** Whether a group has popped from a topic. */
+    public boolean isPopping(String group, String topic) {
+        return !context.state().of(new GroupTopic(group, topic)).isEmpty();
+    }
+
+    /** A group's offsets were reset. */
+    public void offsetsReset(String group, String topic) {
+        Poller poller = findPoller(group, topic);
+        if (poller != null) {
+            poller.realign();
+        }
+    }
+
+    /** Removes the pop state of a group in a topic, or in all for null. */
+    public CompletableFuture<?> forget(String group, @Nullable String topic) {
+        PopChange.Forget change = new PopChange.Forget(group, topic == null ? "" : topic);
+        return context.state().hasAny(change::covers)
+                ? context.log().commit(change)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void arrived(String topic, int queueId, long nextOffset) {
+        Map<String, Poller> byGroup = pollers.get(topic);
+        if (byGroup != null) {
+            byGroup.values().forEach(Poller::wakeUp);
+        }
+    }
+
+    private synchronized void startTicking() {
+        if (master && ticking == null) {
+            ticking = context.setup().timer.every(TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        long nowMillis = context.setup().clock.wallMillis();
+        long nowNanos = context.setup().clock.monotonicNanos();
+        pollers.forEach((topic, byGroup) -> byGroup.forEach((group, poller) -> {
+            if (poller.expire(nowNanos)) {
+                removePoller(group, topic, poller);
+            } else {
+                poller.wakeUpIfLeasesExpired(nowMillis);
+            }
+        }));
+        publishOffsets();
+    }
+
+    private void forEachPoller(Consumer<Poller> action) {
+        pollers.values().forEach(byGroup -> byGroup.values().forEach(action));
+    }
+
+    private void checkMaster() {
+        if (!master) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE, "this broker is not a master; pop from the master");
+        }
+    }
+
+    private static void checkInvisibleTime(long millis) {
+        if (millis < 0 || millis > MAX_INVISIBLE_MILLIS) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "invisibleTime is " + millis + " ms; it must be from 0 to " + MAX_INVISIBLE_MILLIS);
+        }
+    }
+
+    private static RequestFailed invalidReceipt(GroupQueue key, long offset, String why) {
+        return new RequestFailed(
+                PopCodes.NO_MESSAGE,
+                "the receipt for offset " + offset + " of topic[" + Quoted.bounded(key.topic()) + "] queue["
+                        + key.queueId() + "] is not valid: " + why);
+    }
+
+    static RequestFailed unreadable(IOException failure) {
+        return new RequestFailed(ResponseCode.SYSTEM_ERROR, "the store cannot be read: " + failure.getMessage());
+    }
+}

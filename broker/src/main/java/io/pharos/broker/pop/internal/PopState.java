@@ -1,0 +1,121 @@
+package io.pharos.broker.pop.internal;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The confirmed pop state of all groups. One thread at a time applies changes; any thread reads. */
+final class PopState {
+    private static final int FORMAT = 1;
+
+    private final Map<GroupTopic, Map<Integer, PopQueue>> queues = new ConcurrentHashMap<>();
+    private final AtomicLong leaseCount = new AtomicLong();
+    private final AtomicInteger queueCount = new AtomicInteger();
+
+    /** Queues whose consumer offset may have to be updated. */
+    private final Set<GroupQueue> changed = ConcurrentHashMap.newKeySet();
+
+    /** The queues of a group in a topic, by id. */
+    Map<Integer, PopQueue> of(GroupTopic key) {
+        return queues.getOrDefault(key, Map.of());
+    }
+
+    @Nullable
+    PopQueue find(GroupQueue queue) {
+        return of(queue.groupTopic()).get(queue.queueId());
+    }
+
+    boolean hasAny(Predicate<GroupTopic> which) {
+        return queues.keySet().stream().anyMatch(which);
+    }
+
+    long leaseCount() {
+        return leaseCount.get();
+    }
+
+    long leaseCount(GroupTopic key) {
+        return of(key).values().stream().mapToLong(PopQueue::leaseCount).sum();
+    }
+
+    int queueCount() {
+        return queueCount.get();
+    }
+
+    Set<GroupQueue> changed() {
+        return changed;
+    }
+
+    /** Returns false if the change is rejected. */
+    boolean apply(PopChange change) {
+        if (change instanceof PopChange.OfQueue ofQueue) {
+            PopQueue queue = find(ofQueue.queue());
+            if (queue == null) {
+                return false;
+            }
+            int before = queue.leaseCount();
+            boolean applied = ofQueue.applyTo(queue);
+            leaseCount.addAndGet(queue.leaseCount() - (long) before);
+            changed.add(ofQueue.queue());
+            return applied;
+        }
+        if (change instanceof PopChange.Seek seek) {
+            put(seek.queue(), new PopQueue(seek.offset()));
+            changed.add(seek.queue());
+        } else if (change instanceof PopChange.Forget forget) {
+            remove(forget::covers);
+        }
+        return true;
+    }
+
+    /** Returns whether there was anything to remove. */
+    boolean remove(Predicate<GroupTopic> which) {
+        List<GroupTopic> keys = queues.keySet().stream().filter(which).toList();
+        for (GroupTopic key : keys) {
+            leaseCount.addAndGet(-leaseCount(key));
+            queueCount.addAndGet(-of(key).size());
+            of(key).keySet().forEach(queueId -> changed.remove(key.queue(queueId)));
+            queues.remove(key);
+        }
+        return !keys.isEmpty();
+    }
+
+    byte[] encode() {
+        Encoder out = new Encoder().number(FORMAT);
+        queues.forEach((key, byId) -> byId.forEach((queueId, queue) -> queue.write(out.queue(key.queue(queueId)))));
+        return out.toBytes();
+    }
+
+    /** Replaces all state with what {@link #encode} returned, or with nothing. */
+    void restore(byte @Nullable [] snapshot) throws IOException {
+        remove(key -> true);
+        if (snapshot == null) {
+            return;
+        }
+        try {
+            Decoder in = new Decoder(ByteBuffer.wrap(snapshot));
+            if (in.number() != FORMAT) {
+                throw new IOException("the pop snapshot has an unknown format; use the version that wrote it");
+            }
+            while (in.hasMore()) {
+                put(in.queue(), PopQueue.read(in));
+            }
+        } catch (BufferUnderflowException truncated) {
+            throw new IOException("the pop snapshot is truncated", truncated);
+        }
+    }
+
+    private void put(GroupQueue key, PopQueue queue) {
+        PopQueue old = queues.computeIfAbsent(key.groupTopic(), same -> new ConcurrentHashMap<>())
+                .put(key.queueId(), queue);
+        leaseCount.addAndGet((long) queue.leaseCount() - (old == null ? 0 : old.leaseCount()));
+        queueCount.addAndGet(old == null ? 1 : 0);
+    }
+}

@@ -1,0 +1,128 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.table.TableFile;
+import io.pharos.protocol.broker.GetAllRequestModes;
+import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Whether groups pull or pop. Apache RocketMQ's {@code messageRequestMode.json} is kept as a copy. Thread-safe. */
+public final class RequestModes implements StateComponent {
+    private static final int MAX_ENTRIES = 50_000;
+    private static final byte SET = 1;
+    private static final byte DELETE_GROUP = 2;
+
+    private final Map<GroupTopic, SetRequestMode> modes = new ConcurrentHashMap<>();
+    private final StateWriter writer;
+    private final TableFile file;
+
+    public RequestModes(Path path, FileOps files, StateWriter writer) {
+        this.writer = writer;
+        file = new TableFile(path, GetAllRequestModes::decodeTable, files);
+    }
+
+    @Nullable
+    SetRequestMode find(String group, String topic) {
+        return modes.get(new GroupTopic(group, topic));
+    }
+
+    byte[] encode() {
+        return GetAllRequestModes.encodeTable(modes.values());
+    }
+
+    CompletableFuture<?> set(SetRequestMode mode) {
+        if (modes.size() >= MAX_ENTRIES && find(mode.group(), mode.topic()) == null) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR,
+                    "this broker stores at most " + MAX_ENTRIES + " request modes; use defaultMessageRequestMode");
+        }
+        return commit(SET, mode.body());
+    }
+
+    public CompletableFuture<?> deleteGroup(String group) {
+        return modes.keySet().stream().anyMatch(key -> key.group().equals(group))
+                ? commit(DELETE_GROUP, StandardCharsets.UTF_8.encode(group))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<?> commit(byte kind, ByteBuffer content) {
+        byte[] change = ByteBuffer.allocate(1 + content.remaining())
+                .put(kind)
+                .put(content)
+                .array();
+        return CompletableFuture.completedFuture(change)
+                .thenCompose(bytes -> writer.commit(this, bytes))
+                .exceptionally(failure -> {
+                    throw new RequestFailed(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "the request mode was not stored: " + failure.getMessage());
+                });
+    }
+
+    @Override
+    public String name() {
+        return "modes";
+    }
+
+    @Override
+    public void apply(ByteBuffer change, long offset) {
+        ByteBuffer content = change.slice();
+        if (content.get() == SET) {
+            put(SetRequestMode.decode(content));
+        } else {
+            String group = StandardCharsets.UTF_8.decode(content).toString();
+            modes.keySet().removeIf(key -> key.group().equals(group));
+        }
+    }
+
+    @Override
+    public boolean topicDeleted(String topic, long offset) {
+        return modes.keySet().removeIf(key -> key.topic().equals(topic));
+    }
+
+    @Override
+    public void restore(byte @Nullable [] snapshot) throws IOException {
+        byte[] table = snapshot != null
+                ? snapshot
+                : file.load("to begin without request modes").orElse(null);
+        modes.clear();
+        if (table != null) {
+            GetAllRequestModes.decodeTable(ByteBuffer.wrap(table)).forEach(this::put);
+        }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        byte[] table = encode();
+        boolean empty = modes.isEmpty();
+        return new Snapshot() {
+            @Override
+            public byte[] encode() {
+                return table;
+            }
+
+            @Override
+            public void stored() throws IOException {
+                if (!empty || Files.exists(file.path())) {
+                    file.write(table);
+                }
+            }
+        };
+    }
+
+    private void put(SetRequestMode mode) {
+        modes.put(new GroupTopic(mode.group(), mode.topic()), mode);
+    }
+}

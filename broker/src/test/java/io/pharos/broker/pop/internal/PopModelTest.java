@@ -1,0 +1,263 @@
+package io.pharos.broker.pop.internal;
+
+import static io.pharos.broker.pop.internal.PopWorld.GROUP;
+import static io.pharos.broker.pop.internal.PopWorld.QUEUES;
+import static io.pharos.broker.pop.internal.PopWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.broker.client.FakeConnection;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.frame.RequestFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Seeded runs of pops, acknowledgements, failed commits, crashes and clock moves against a model of the promises. */
+class PopModelTest {
+    private static final PopService.Limits ROOMY = new PopService.Limits(1_000_000, 100, 10_000);
+    private static final int STEPS = 4_000;
+
+    @TempDir
+    Path directory;
+
+    private PopWorld world;
+    private Random random;
+    private boolean ordered;
+
+    private final Set<String> wanted = new TreeSet<>();
+    private final Set<String> acknowledged = new HashSet<>();
+
+    /** An acknowledgement was sent, whatever became of it. */
+    private final Set<String> consumed = new HashSet<>();
+
+    private final Map<String, Holding> holders = new HashMap<>();
+    private final List<Holding> receipts = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private int redeliveries;
+
+    /** What a consumer was promised. */
+    private static final class Holding {
+        String id;
+        GroupQueue queue;
+        long offset;
+        long popTime;
+        long until;
+        int changes;
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Boolean.getBoolean("long.runs") ? 600 : 24);
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void nothingIsLostAndNoMessageHasTwoHolders(long seed) throws IOException {
+        world = new PopWorld(directory, ROOMY);
+        random = new Random(seed);
+        ordered = seed % 3 == 0;
+        for (int step = 0; step < STEPS; step++) {
+            step();
+            checkOffsets();
+        }
+        drain();
+
+        assertThat(violations).isEmpty();
+        assertThat(redeliveries).isPositive();
+        assertThat(wanted).allMatch(this::isFinished);
+        assertThat(world.service.unacknowledged()).isZero();
+        for (int queueId = 0; queueId < QUEUES; queueId++) {
+            assertThat(world.offsets.find(GROUP, TOPIC, queueId)).hasValue(world.maxOffset(TOPIC, queueId));
+        }
+    }
+
+    private void step() throws IOException {
+        int dice = random.nextInt(200);
+        if (dice < 25) {
+            boolean matches = random.nextInt(4) > 0;
+            String id = world.send(random.nextInt(QUEUES), matches ? "Aa" : "BB");
+            if (matches) {
+                wanted.add(id);
+            }
+        } else if (dice < 50) {
+            pop(1 + random.nextInt(5), 1 + random.nextInt(3_000), random.nextInt(2) * 500L);
+        } else if (dice < 80 && !receipts.isEmpty()) {
+            ack(receipts.remove(Math.max(0, receipts.size() - 1 - random.nextInt(4))));
+        } else if (dice < 90 && !receipts.isEmpty()) {
+            change(receipts.get(Math.max(0, receipts.size() - 1 - random.nextInt(6))));
+        } else if (dice < 135) {
+            world.confirm();
+        } else if (dice < 175) {
+            world.runTask();
+        } else if (dice < 190) {
+            world.timer.advance(Duration.ofMillis(random.nextInt(200)));
+        } else if (dice < 192) {
+            world.clock.jumpWallTo(world.clock.wallMillis() + random.nextInt(4_000) - 2_000);
+        } else if (dice < 196) {
+            world.failCommit(random.nextBoolean());
+        } else if (dice < 198) {
+            byte[] replayed = world.newService(world).component().snapshot().encode();
+            assertThat(replayed).isEqualTo(world.service.component().snapshot().encode());
+            world.takeSnapshot();
+        } else {
+            world.crash(random.nextInt(3));
+        }
+    }
+
+    private void pop(int max, long invisibleMillis, long waitMillis) {
+        // The two tags have the same hash.
+        PopMessage request =
+                new PopMessage(GROUP, TOPIC, -1, max, invisibleMillis, waitMillis, 0, true, "TAG", "Aa", ordered, null);
+        CompletableFuture<?> unused = world.service
+                .pop(request, new FakeConnection(1, world.clock))
+                .thenAccept(popped -> {
+                    Set<String> batch = new HashSet<>();
+                    popped.deliveries()
+                            .forEach(delivery -> delivered(delivery, popped.popTime(), invisibleMillis, batch));
+                    popped.release();
+                });
+    }
+
+    private void delivered(Popped.Delivery delivery, long popTime, long invisibleMillis, Set<String> batch) {
+        Holding holding = new Holding();
+        holding.id = PopWorld.idOf(delivery.record());
+        holding.queue = delivery.queue();
+        holding.offset = delivery.record().queueOffset();
+        holding.popTime = popTime;
+        holding.until = popTime + invisibleMillis;
+        Holding earlier = holders.put(holding.id, holding);
+        redeliveries += earlier == null ? 0 : 1;
+        check(wanted.contains(holding.id), "does not match the filter", holding);
+        check(!acknowledged.contains(holding.id), "delivered after its acknowledgement", holding);
+        check(earlier == null || earlier.until <= popTime, "has two holders", holding);
+        check(delivery.retries() <= PopWorld.MAX_RETRIES, "retried too often", holding);
+        for (long offset = 0; ordered && offset < holding.offset; offset++) {
+            String before = holding.queue.queueId() + "/" + offset;
+            check(!wanted.contains(before) || isFinished(before) || batch.contains(before), "is out of order", holding);
+        }
+        batch.add(holding.id);
+        receipts.add(holding);
+    }
+
+    private void ack(Holding holding) {
+        boolean current = holders.get(holding.id).equals(holding);
+        try {
+            CompletableFuture<Void> result = world.service.ack(holding.queue, List.of(holding.offset), holding.popTime);
+            if (current && !result.isCompletedExceptionally()) {
+                consumed.add(holding.id);
+            }
+            CompletableFuture<?> unused = result.thenRun(() -> acknowledged.add(holding.id));
+        } catch (RequestFailed refused) {
+            violations.add("ack threw " + refused);
+        }
+    }
+
+    private void change(Holding holding) {
+        long millis = random.nextInt(3_000);
+        int change = ++holding.changes;
+        holding.until = Math.min(holding.until, world.clock.wallMillis() + millis);
+        try {
+            CompletableFuture<?> unused = world.service
+                    .changeInvisibleTime(holding.queue, holding.offset, holding.popTime, millis, false)
+                    .thenAccept(visibleAt -> {
+                        check(holders.get(holding.id).equals(holding), "extended by an earlier holder", holding);
+                        holding.until = change == holding.changes ? visibleAt : holding.until;
+                    });
+        } catch (RequestFailed refused) {
+            assertThat(refused.code()).isEqualTo(PopCodes.NO_MESSAGE);
+        }
+    }
+
+    private boolean isFinished(String id) {
+        return consumed.contains(id) || world.deadLetters.contains(id);
+    }
+
+    /** A pull consumer that took over at the consumer offset would lose nothing. */
+    private void checkOffsets() {
+        for (int queueId = 0; queueId < QUEUES; queueId++) {
+            long committed = world.offsets.find(GROUP, TOPIC, queueId).orElse(0);
+            for (long offset = Math.max(0, committed - 8); offset < committed; offset++) {
+                String id = queueId + "/" + offset;
+                if (wanted.contains(id) && !isFinished(id)) {
+                    violations.add("the consumer offset has passed " + id);
+                }
+            }
+        }
+    }
+
+    private void drain() {
+        world.settle();
+        world.clock.jumpWallTo(world.clock.wallMillis() + 100_000);
+        for (int round = 0; round < 100; round++) {
+            pop(32, 1_000, 0);
+            world.settle();
+            receipts.forEach(this::ack);
+            receipts.clear();
+            world.settle();
+            world.timer.advance(Duration.ofMillis(500));
+        }
+    }
+
+    private void check(boolean holds, String otherwise, Holding holding) {
+        if (!holds) {
+            violations.add(holding.id + " " + otherwise);
+        }
+    }
+
+    @Test
+    void aGroupAtItsLimitGetsOnlyRedeliveriesAndOthersAreServed() throws IOException {
+        world = new PopWorld(directory, new PopService.Limits(20, 100, 100));
+        IntStream.range(0, 30).forEach(i -> world.send(0, "a"));
+        assertThat(popNow(GROUP, 10, 0).join().deliveries()).hasSize(10);
+
+        assertThatThrownBy(popNow(GROUP, 10, 0)::join).hasMessageContaining("10 unacknowledged messages");
+        assertThat(popNow("other", 3, 0).join().deliveries()).hasSize(3);
+        world.timer.advance(Duration.ofSeconds(1));
+        assertThat(popNow(GROUP, 32, 0).join().deliveries()).hasSize(10).allMatch(again -> again.retries() == 1);
+    }
+
+    @Test
+    void oneGroupCannotTakeAllLongPolls() throws IOException {
+        world = new PopWorld(directory, new PopService.Limits(20, 100, 10));
+        List<CompletableFuture<Popped>> waiting =
+                IntStream.range(0, 5).mapToObj(i -> popNow(GROUP, 1, 5_000)).toList();
+
+        assertThatThrownBy(() -> popNow(GROUP, 1, 5_000).join()).hasMessageContaining("too many pops wait");
+        assertThat(popNow("other", 1, 5_000)).isNotDone();
+        world.timer.advance(Duration.ofMillis(4_900));
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        world.timer.advance(Duration.ofMillis(200));
+        assertThat(waiting).allMatch(poll -> poll.join().deliveries().isEmpty());
+        assertThat(world.service.waitingPolls()).isZero();
+    }
+
+    private CompletableFuture<Popped> popNow(String group, int max, long waitMillis) {
+        CompletableFuture<Popped> result = world.service.pop(
+                new PopMessage(group, TOPIC, -1, max, 1_000, waitMillis, 0, true, null, null, false, null),
+                new FakeConnection(1, world.clock));
+        world.settle();
+        return result;
+    }
+}

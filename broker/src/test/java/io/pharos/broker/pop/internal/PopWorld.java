@@ -1,0 +1,249 @@
+package io.pharos.broker.pop.internal;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.QueueBounds;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.message.Host;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import io.pharos.store.ReadLimits;
+import io.pharos.store.StoreSettings;
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/** A pop service on one thread, whose log records are confirmed, failed or lost when a test says so. */
+final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseable {
+    static final String GROUP = "g";
+    static final String TOPIC = "t";
+    static final int QUEUES = 3;
+    static final int MAX_RETRIES = 5;
+
+    private static final Host HOST = Host.parse("127.0.0.1:1");
+
+    final ManualClock clock = new ManualClock();
+    final ManualScheduler timer = new ManualScheduler(clock);
+    final Deque<Runnable> tasks = new ArrayDeque<>();
+    final Set<String> deadLetters = new HashSet<>();
+    final Offsets offsets;
+    PopService service;
+
+    private final MessageStore store;
+    private final PopService.Limits limits;
+    private final Deque<Unconfirmed> unconfirmed = new ArrayDeque<>();
+    private final List<ByteBuffer> sinceSnapshot = new ArrayList<>();
+    private byte[] snapshot;
+    private int incarnation;
+
+    private record Unconfirmed(ByteBuffer change, CompletableFuture<Appended> future) {}
+
+    PopWorld(Path directory, PopService.Limits limits) throws IOException {
+        this.limits = limits;
+        store = MessageStore.open(
+                StoreSettings.in(directory, HOST).withSizes(1 << 20, 1_000),
+                ReadLimits.DEFAULT,
+                1L << 30,
+                clock,
+                (topic, queueId, next) -> service.arrived(topic, queueId, next));
+        offsets = Offsets.open(directory.resolve("offsets.json"), FileOps.system(), this, clock, 1_000);
+        start();
+    }
+
+    static String idOf(MessageRecord record) {
+        return record.queueId() + "/" + record.queueOffset();
+    }
+
+    private void start() throws IOException {
+        int own = ++incarnation;
+        StateWriter fenced = new StateWriter() {
+            @Override
+            public CompletableFuture<Appended> commit(StateComponent component, byte[] change) {
+                return own == incarnation ? PopWorld.this.commit(component, change) : new CompletableFuture<>();
+            }
+
+            @Override
+            public CompletableFuture<Appended> append(Message message, boolean wait) {
+                return PopWorld.this.append(message, wait);
+            }
+
+            @Override
+            public CompletableFuture<Void> applied() {
+                return PopWorld.this.applied();
+            }
+        };
+        service = newService(fenced);
+        service.start();
+    }
+
+    /** A service with the state that the snapshot and the confirmed records give. */
+    PopService newService(StateWriter writer) throws IOException {
+        PopService fresh = new PopService(
+                store,
+                writer,
+                offsets,
+                this,
+                new PopService.Setup(
+                        clock,
+                        tasks::add,
+                        timer,
+                        tasks::add,
+                        new SqlFilters(tasks::add, clock),
+                        limits,
+                        new LogLimiter(clock, "test", Duration.ofSeconds(1), 1)));
+        fresh.component().restore(snapshot);
+        sinceSnapshot.forEach(change -> fresh.component().apply(change, 0));
+        return fresh;
+    }
+
+    /** Returns the message's id. */
+    String send(int queueId, String tag) {
+        Message message = new Message(
+                TOPIC,
+                queueId,
+                0,
+                0,
+                0,
+                HOST,
+                0,
+                0,
+                MessageProperties.format(Map.of("TAGS", tag)),
+                ByteBuffer.allocate(1));
+        return queueId + "/" + store.append(message, false).join().queueOffset();
+    }
+
+    /** Applies the oldest unconfirmed record. */
+    void confirm() {
+        Unconfirmed next = unconfirmed.poll();
+        if (next != null) {
+            sinceSnapshot.add(next.change);
+            service.component().apply(next.change, 0);
+            next.future.complete(null);
+        }
+    }
+
+    /** Fails the newest commit. Its record either was never appended, or is confirmed later. */
+    void failCommit(boolean appended) {
+        Unconfirmed last = appended ? unconfirmed.peekLast() : unconfirmed.pollLast();
+        if (last != null) {
+            last.future.completeExceptionally(new IOException("no replica responds"));
+        }
+    }
+
+    void takeSnapshot() throws IOException {
+        snapshot = service.component().snapshot().encode();
+        sinceSnapshot.clear();
+    }
+
+    /** Restarts, or fails over, with some of the unconfirmed records. */
+    void crash(int survivors) throws IOException {
+        unconfirmed.stream().limit(survivors).forEach(record -> sinceSnapshot.add(record.change));
+        unconfirmed.clear();
+        service.stop();
+        tasks.clear();
+        start();
+    }
+
+    /** Runs all tasks and confirms all records. */
+    void settle() {
+        while (!tasks.isEmpty() || !unconfirmed.isEmpty()) {
+            confirm();
+            runTask();
+        }
+    }
+
+    void runTask() {
+        Runnable task = tasks.poll();
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Appended> commit(StateComponent component, byte[] change) {
+        unconfirmed.add(new Unconfirmed(ByteBuffer.wrap(change), new CompletableFuture<>()));
+        return unconfirmed.getLast().future;
+    }
+
+    @Override
+    public CompletableFuture<Appended> append(Message message, boolean wait) {
+        throw new AssertionError("pop appends no messages");
+    }
+
+    @Override
+    public CompletableFuture<Void> applied() {
+        throw new AssertionError("pop waits for its own records only");
+    }
+
+    @Override
+    public List<GroupQueue> queues(String group, String topic, int queueId) {
+        return IntStream.range(0, QUEUES)
+                .mapToObj(id -> new GroupQueue(group, topic, id))
+                .toList();
+    }
+
+    @Override
+    public int maxRetries(String group) {
+        return MAX_RETRIES;
+    }
+
+    @Override
+    public CompletionStage<?> deadLetter(String group, long physicalOffset, String host) {
+        return CompletableFuture.runAsync(
+                () -> deadLetters.add(idOf(store.recordAt(physicalOffset).orElseThrow())), tasks::add);
+    }
+
+    @Override
+    public boolean isUnopened(String topic, int queueId) {
+        return false;
+    }
+
+    @Override
+    public long minOffset(String topic, int queueId) {
+        return 0;
+    }
+
+    @Override
+    public long maxOffset(String topic, int queueId) {
+        try {
+            return store.maxOffset(topic, queueId);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public long endAtStart(String topic, int queueId) {
+        return 0;
+    }
+
+    @Override
+    public boolean exists(String topic, int queueId) {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

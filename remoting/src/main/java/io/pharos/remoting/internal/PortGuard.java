@@ -1,0 +1,42 @@
+package io.pharos.remoting.internal;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.pharos.remoting.access.AddressList;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a remoting server's connection limits, rates, PROXY protocol and TLS settings to the port of another protocol.
+ * Both ports share the limits. Thread-safe.
+ */
+public interface PortGuard {
+    /**
+     * Admits a new connection, and adds handlers before the given one, which then reads plain bytes.
+     *
+     * @param applicationProtocol is selected by ALPN
+     * @return null if the connection is refused and closed
+     */
+    @Nullable
+    Peer admit(ChannelHandlerContext ctx, String applicationProtocol);
+
+    /** An id that no connection of the server has. */
+    long newConnectionId();
+
+    /** An admitted connection. The methods mean the same as those of a remoting connection. */
+    interface Peer {
+        long id();
+
+        Channel channel();
+
+        String address();
+
+        boolean comesFrom(AddressList allowed);
+
+        Set<String> certificateNames();
+
+        /** Counts a request toward the peer's rate, and returns why it is refused; null if it is not. */
+        @Nullable
+        String rateRefusal();
+    }
+}
