@@ -1,0 +1,101 @@
+package io.pharos.admin.internal.group;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.group.GroupAdmin.Group;
+import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.ClientConnection;
+import io.pharos.protocol.frame.Quoted;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Adds to a group's queues the age of the oldest unconsumed message, and why a queue is stuck. */
+public final class QueueAges {
+    /** Each age costs one pull, so only the queues with the most lag get one. */
+    private static final int MAX_PULLS = 256;
+
+    private QueueAges() {}
+
+    /**
+     * A group's position in a queue.
+     *
+     * @param ageMillis by the clock of this host; null without lag, or if the message could not be read
+     * @param stuck the broker's finding about this queue; null if it has none
+     */
+    public record Queue(
+            String topic,
+            String broker,
+            int queueId,
+            @Nullable Long offset,
+            long maxOffset,
+            long lag,
+            @Nullable Long ageMillis,
+            @Nullable String stuck) {}
+
+    /** A {@link Group} whose queues have ages. */
+    public record AgedGroup(
+            String name,
+            boolean broadcasting,
+            @Nullable Long lag,
+            List<ClientConnection> members,
+            Map<String, String> subscriptions,
+            List<Queue> queues,
+            List<String> findings) {}
+
+    public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
+        return new GroupAdmin(client).describe(scope, name).map(group -> new AgedGroup(
+                group.name(), group.broadcasting(), group.lag(), group.members(), group.subscriptions(), queues(client, group), group.findings()));
+    }
+
+    private static List<Queue> queues(AdminClient client, Group group) {
+        Map<String, BrokerClient> brokers = new Discovery(client)
+                .brokers().value().stream().collect(Collectors.toMap(BrokerClient::name, broker -> broker));
+        List<QueueLag> lagging = group.queues().stream()
+                .filter(queue -> queue.lag() > 0)
+                .sorted(Comparator.comparingLong(QueueLag::lag).reversed())
+                .limit(MAX_PULLS)
+                .toList();
+        Map<QueueLag, Optional<Long>> ages = client.gather(
+                        lagging,
+                        queue ->
+                                Optional.ofNullable(brokers.get(queue.broker())).flatMap(broker -> age(broker, queue)))
+                .value();
+        return group.queues().stream()
+                .map(queue -> new Queue(
+                        queue.topic(),
+                        queue.broker(),
+                        queue.queueId(),
+                        queue.offset(),
+                        queue.maxOffset(),
+                        queue.lag(),
+                        ages.getOrDefault(queue, Optional.empty()).orElse(null),
+                        finding(group, queue)))
+                .toList();
+    }
+
+    private static Optional<Long> age(BrokerClient broker, QueueLag queue) {
+        long oldest = queue.maxOffset() - queue.lag();
+        return new QueueCursor(broker, queue.topic(), queue.queueId(), oldest, oldest + 1)
+                .next().stream()
+                        .findFirst()
+                        .map(record -> Math.max(0, broker.client().clock().wallMillis() - record.storeMillis()));
+    }
+
+    private static @Nullable String finding(Group group, QueueLag queue) {
+        String prefix = queue.broker() + ": queue[" + queue.queueId() + "] of topic[" + Quoted.bounded(queue.topic())
+                + "] was ";
+        return group.findings().stream()
+                .filter(finding -> finding.startsWith(prefix))
+                .map(finding -> finding.substring(prefix.length()))
+                .findFirst()
+                .orElse(null);
+    }
+}
