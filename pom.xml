@@ -23,6 +23,7 @@
     <module>client</module>
     <module>examples</module>
     <module>admin</module>
+    <module>console</module>
     <module>app</module>
     <module>dist</module>
     <module>interop/peers/rocketmq-4.9.7</module>
@@ -145,6 +146,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

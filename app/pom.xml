@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
       <scope>test</scope>
     </dependency>

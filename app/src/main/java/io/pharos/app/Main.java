@@ -37,7 +37,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of the {@code pharos} command; the only place that ends the process. */
 public final class Main {
-    private static final Set<String> SERVERS = Set.of("standalone", "nameserver", "broker");
+    private static final Set<String> SERVERS = Set.of("standalone", "nameserver", "broker", "console");
 
     private Main() {}
 
@@ -90,6 +90,7 @@ public final class Main {
         commands.put("standalone", () -> new StandaloneCommand(end));
         commands.put("nameserver", () -> new NameServerCommand(end));
         commands.put("broker", () -> new CommandLine(new BrokerCommand(end)).addSubcommand(new CopyMetadataCommand()));
+        commands.put("console", ConsoleCommand::new);
         commands.put("produce", ProduceCommand::new);
         commands.put("consume", ConsumeCommand::new);
         commands.put("topic", TopicCommand::new);

@@ -9,11 +9,13 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         mixinStandardHelpOptions = true,
         name = "standalone",
-        description = "Runs name server and broker in one process, with their data in a local folder.",
+        description = "Runs name server, broker and web console in one process, with their data in a local folder.",
         sortOptions = false,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class StandaloneCommand implements Callable<Integer> {
@@ -61,6 +63,9 @@ final class StandaloneCommand implements Callable<Integer> {
                     "A setting that wins over the file; nameserver.KEY is for the name server only. May be repeated.")
     private Map<String, String> settings = new HashMap<>();
 
+    @Mixin
+    private StandaloneConsole console = new StandaloneConsole();
+
     StandaloneCommand(IntConsumer end) {
         this.end = end;
     }
@@ -68,6 +73,7 @@ final class StandaloneCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CommandLine line = VersionCommand.lineOf(spec);
+        console.validate(line);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
         Path folder = (data == null ? Path.of("data", "standalone") : data)
                 .toAbsolutePath()
@@ -94,8 +100,9 @@ final class StandaloneCommand implements Callable<Integer> {
         }
         line.getOut().println(NameServerCommand.booted(nameServer));
         line.getOut().println(BrokerCommand.booted(broker));
-        greet(line.getOut(), address, nameServer, broker, folder);
+        greet(line.getOut(), address, nameServer, broker, folder, console.start(address, config, line));
         return run.serve(() -> {
+            console.stop();
             int code = BrokerCommand.stop(broker, line);
             nameServer.close();
             return code;
@@ -117,13 +124,20 @@ final class StandaloneCommand implements Callable<Integer> {
         return flags;
     }
 
-    private static void greet(PrintWriter out, String address, NameServer nameServer, Broker broker, Path folder) {
+    private static void greet(
+            PrintWriter out,
+            String address,
+            NameServer nameServer,
+            Broker broker,
+            Path folder,
+            Optional<String> consoleUrl) {
 
         out.println();
         out.println("name server   " + address);
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("broker        " + broker.address());
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
+        consoleUrl.ifPresent(url -> out.println("console       " + url));
         out.println("data          " + folder);
         out.println();
         out.println("RocketMQ clients connect to the name server at " + address + ".");

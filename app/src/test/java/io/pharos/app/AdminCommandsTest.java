@@ -88,7 +88,9 @@ class AdminCommandsTest {
                 .contains("redelivers 0 messages and skips 3");
         assertThat(cluster.expect(2, "group reset readers -t lagging --to 1h").out())
                 .contains("redelivers 2 messages and skips 0");
-        assertThat(cluster.ok("group describe readers")).contains("offline, lag 3", "lagging broker-a 0 2 5 3");
+        assertThat(cluster.ok("group describe readers"))
+                .contains("offline, lag 3", "lagging broker-a 0 2 5 3")
+                .containsPattern("0 2 5 3 \\d+[ms]");
         cluster.ok("group reset readers -t lagging --to earliest -y");
         assertThat(a.offsets().get("readers", "lagging", 0)).isZero();
         cluster.ok("group delete readers -y");

@@ -30,7 +30,17 @@ class ArchitectureTest {
     @Test
     void everyModuleIsLookedAt() {
         for (String module : List.of(
-                "base", "protocol", "remoting", "store", "server", "nameserver", "broker", "client", "admin", "app")) {
+                "base",
+                "protocol",
+                "remoting",
+                "store",
+                "server",
+                "nameserver",
+                "broker",
+                "client",
+                "admin",
+                "console",
+                "app")) {
             assertThat(CLASSES)
                     .as(module)
                     .anyMatch(type -> type.getPackageName().startsWith("io.pharos." + module)
@@ -60,6 +70,8 @@ class ArchitectureTest {
                 .definedBy("io.pharos.client..")
                 .layer("admin")
                 .definedBy("io.pharos.admin..")
+                .layer("console")
+                .definedBy("io.pharos.console..")
                 .layer("app")
                 .definedBy("io.pharos.app..")
                 .whereLayer("base")
@@ -80,6 +92,8 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("base", "protocol", "remoting")
                 .whereLayer("admin")
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "client")
+                .whereLayer("console")
+                .mayOnlyAccessLayers("base", "protocol", "client", "admin")
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .check(CLASSES);

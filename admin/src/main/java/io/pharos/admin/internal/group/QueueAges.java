@@ -2,11 +2,11 @@ package io.pharos.admin.internal.group;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin.Group;
 import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
 import io.pharos.protocol.frame.Quoted;
@@ -51,8 +51,16 @@ public final class QueueAges {
             List<String> findings) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
-        return new GroupAdmin(client).describe(scope, name).map(group -> new AgedGroup(
-                group.name(), group.broadcasting(), group.lag(), group.members(), group.subscriptions(), queues(client, group), group.findings()));
+        return new GroupAdmin(client)
+                .describe(scope, name)
+                .map(group -> new AgedGroup(
+                        group.name(),
+                        group.broadcasting(),
+                        group.lag(),
+                        group.members(),
+                        group.subscriptions(),
+                        queues(client, group),
+                        group.findings()));
     }
 
     private static List<Queue> queues(AdminClient client, Group group) {

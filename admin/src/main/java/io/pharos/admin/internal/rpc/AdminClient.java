@@ -7,14 +7,17 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +35,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends blocking requests, singly or in parallel. Thread-safe. Failures are {@link AdminException}s. */
 public final class AdminClient implements AutoCloseable {
@@ -44,8 +49,14 @@ public final class AdminClient implements AutoCloseable {
     private final EventLoop timer = new EventLoop("admin-timer");
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> new Thread(task, "admin-worker"));
     private final RemotingClient client;
+    private final @Nullable StallDetector stalls;
 
     public AdminClient(AdminConfig config, Clock clock) {
+        this(config, clock, null);
+    }
+
+    /** With a {@code probeTimeout}, requests to a frozen server fail after about that time, not the whole timeout. */
+    public AdminClient(AdminConfig config, Clock clock, @Nullable Duration probeTimeout) {
         this.config = config;
         this.clock = clock;
         RemotingClientConfig defaults = RemotingClientConfig.DEFAULT;
@@ -63,6 +74,7 @@ public final class AdminClient implements AutoCloseable {
             timer.close();
             throw AdminException.invalid("cannot set up TLS: " + unusable.getMessage());
         }
+        stalls = probeTimeout == null ? null : new StallDetector(probeTimeout, clock, this::probe);
     }
 
     public List<String> nameServers() {
@@ -167,14 +179,19 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    private Command exchange(String address, Request request) {
+    private CompletableFuture<Command> probe(String address) {
+        return send(address, nameServers().contains(address) ? new GetBrokerClusterInfo() : new GetBrokerRuntimeInfo());
+    }
+
+    private CompletableFuture<Command> send(String address, Request request) {
         Credential credential = config.credential();
+        return client.call(
+                address, credential == null ? request : new SignedRequest(request, credential), config.timeout());
+    }
+
+    private Command exchange(String address, Request request) {
         try {
-            return client.call(
-                            address,
-                            credential == null ? request : new SignedRequest(request, credential),
-                            config.timeout())
-                    .get();
+            return stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));
         } catch (InterruptedException interrupted) {
             throw AdminException.interrupted();
         } catch (ExecutionException failure) {

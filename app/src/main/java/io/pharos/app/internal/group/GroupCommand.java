@@ -2,12 +2,14 @@ package io.pharos.app.internal.group;
 
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.app.internal.cli.Output;
 import io.pharos.app.internal.cli.ScopeOptions;
 import io.pharos.app.internal.cli.Table;
+import io.pharos.app.internal.cli.Times;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -60,10 +62,10 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            return output().report("group", new GroupAdmin(admin()).describe(scope.get(), name), this::print);
+            return output().report("group", QueueAges.describe(admin(), scope.get(), name), this::print);
         }
 
-        private void print(GroupAdmin.Group group) {
+        private void print(QueueAges.AgedGroup group) {
             Output out = output();
             out.line("Group " + name + ": "
                     + (group.members().isEmpty() ? "offline" : group.members().size() + " online")
@@ -77,7 +79,7 @@ public final class GroupCommand extends CommandGroup {
                 out.line("");
                 out.table(members);
             }
-            Table queues = new Table("TOPIC", "BROKER", "QUEUE", "OFFSET", "MAX-OFFSET", "LAG");
+            Table queues = new Table("TOPIC", "BROKER", "QUEUE", "OFFSET", "MAX-OFFSET", "LAG", "AGE");
             group.queues()
                     .forEach(queue -> queues.row(
                             queue.topic(),
@@ -85,7 +87,8 @@ public final class GroupCommand extends CommandGroup {
                             queue.queueId(),
                             queue.offset(),
                             queue.maxOffset(),
-                            queue.lag()));
+                            queue.lag(),
+                            queue.ageMillis() == null ? null : Times.format(queue.ageMillis() / 1000)));
             out.line("");
             out.table(queues);
         }

@@ -1,0 +1,74 @@
+package io.pharos.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.Environment;
+import io.pharos.app.internal.cli.Terminal;
+import io.pharos.console.internal.auth.Role;
+import io.pharos.console.internal.auth.UsersFile;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code pharos console add-user}. */
+@Command(
+        name = "add-user",
+        mixinStandardHelpOptions = true,
+        description = "Adds a console user, or replaces the password and role. Reads the password from standard input.")
+final class AddUserCommand implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "The user.")
+    private String name = "";
+
+    @Option(names = "--users", required = true, paramLabel = "FILE", description = "Created if it is missing.")
+    private Path file = Path.of("");
+
+    @Option(names = "--role", paramLabel = "ROLE", description = "viewer (default) or operator.")
+    private Role role = Role.VIEWER;
+
+    @Override
+    public Integer call() {
+        CommandLine line = VersionCommand.lineOf(spec);
+        try {
+            UsersFile.put(file, name, role, password());
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(line, String.valueOf(invalid.getMessage()));
+        } catch (IOException failure) {
+            String cause = failure instanceof FileSystemException
+                    ? "cannot write " + file + "; check the path and its permissions"
+                    : String.valueOf(failure.getMessage());
+            line.getErr().println("pharos console add-user: " + Terminal.safe(cause));
+            return ClientCommand.FAILED;
+        }
+        line.getOut().println("Saved " + role + " " + name + " in " + file);
+        return ClientCommand.DONE;
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
+    private String password() throws IOException {
+        Environment environment =
+                ((Environment.Provider) requireNonNull(spec).root().userObject()).environment();
+        Console terminal = environment.inputIsTerminal() ? System.console() : null;
+        if (terminal != null) {
+            return new String(requireNonNullElse(terminal.readPassword("Password: "), new char[0]));
+        }
+        return requireNonNullElse(new BufferedReader(new InputStreamReader(environment.in(), UTF_8)).readLine(), "");
+    }
+}

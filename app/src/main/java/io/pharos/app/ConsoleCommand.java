@@ -1,0 +1,75 @@
+package io.pharos.app;
+
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.base.Clock;
+import io.pharos.console.internal.Console;
+import io.pharos.console.internal.ConsoleConfig;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code pharos console}. */
+@Command(
+        name = "console",
+        description = "Serves the web console for a cluster of Pharos or Apache RocketMQ.",
+        subcommands = AddUserCommand.class)
+final class ConsoleCommand extends ClientCommand {
+    static final String DEFAULT_LISTEN = "127.0.0.1:8080";
+
+    @Option(
+            names = "--listen",
+            paramLabel = "[ADDRESS:]PORT",
+            description = "Default: " + DEFAULT_LISTEN + ". An address other than loopback requires --users.")
+    private String listen = DEFAULT_LISTEN;
+
+    @Option(
+            names = "--users",
+            paramLabel = "FILE",
+            description = "Requires a login. 'pharos console add-user' writes the file.")
+    private @Nullable Path users;
+
+    @Option(
+            names = "--host",
+            paramLabel = "NAME",
+            split = ",",
+            description = "A DNS name under which browsers reach the console. Requires --users. Repeatable.")
+    private Set<String> hostNames = new TreeSet<>();
+
+    @Override
+    protected int run() throws IOException, InterruptedException {
+        for (String name : hostNames) {
+            if (!name.matches("[A-Za-z0-9._-]+")) {
+                throw usage("--host [" + name + "] must be a DNS name, without scheme or port");
+            }
+        }
+        AdminConfig cluster = connection();
+        ConsoleConfig config = new ConsoleConfig(
+                cluster,
+                ConsoleAddress.parse("--listen", listen, commandLine()),
+                users,
+                hostNames,
+                ConsoleConfig.DEFAULT_PROBE_TIMEOUT);
+        try (Console console = Console.bind(config, Clock.system())) {
+            console.start();
+            if (users == null
+                    && (cluster.credential() != null
+                            || (cluster.tls() != null && cluster.tls().certificate() != null))) {
+                output().notice("warning: without --users, every user of this host can act with your credentials");
+            }
+            output().line("console       " + console.url());
+            output().line("name servers  " + String.join(";", cluster.nameServers()));
+            output().line("Ctrl-C stops.");
+            new CountDownLatch(1).await();
+            return DONE;
+        } catch (BindException taken) {
+            return fail("cannot listen on " + listen + ": " + taken.getMessage() + "; choose another with --listen");
+        }
+    }
+}

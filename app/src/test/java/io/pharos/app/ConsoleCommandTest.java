@@ -1,0 +1,128 @@
+package io.pharos.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.app.internal.cli.Environment;
+import io.pharos.testkit.TestPorts;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConsoleCommandTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final StringWriter output = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void standaloneMovesItsConsoleWhenThePortIsTaken() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String log =
+                    serveAndQuery("standalone --port 0 --broker-port " + TestPorts.reserve() + " --data " + directory
+                            + " --set mappedFileSizeCommitLog=1048576 --set metricsPort=-1 --set nameserver.metricsPort=-1"
+                            + " --set tls.server.mode=enforcing --console-listen " + taken.getLocalPort());
+
+            assertThat(log).contains("console port " + taken.getLocalPort() + " is not available");
+        }
+    }
+
+    @Test
+    void servesTheGivenCluster() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            cluster.startBroker("broker-a");
+
+            assertThat(serveAndQuery("console --listen 0 -n " + cluster.addresses()))
+                    .doesNotContain("WARN", "Javalin");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "console --listen 0.0.0.0:0, 1, requires a login",
+        "console --listen 0 --users missing, 1, users file missing: it does not exist",
+        "console --listen 99999, 2, must be PORT or ADDRESS:PORT",
+        "console --host http://a, 2, must be a DNS name",
+        "console add-user ann --users missing, 2, at least 8 characters",
+        "standalone --console-listen x, 1, must be PORT or ADDRESS:PORT"
+    })
+    void badOptionsNameTheCause(String line, int code, String cause) {
+        assertThat(run("short", line)).isEqualTo(code);
+        assertThat(output.toString()).contains(cause);
+    }
+
+    @Test
+    void addUserStoresAHashThatOnlyTheOwnerCanRead() throws IOException {
+        Path file = directory.resolve("users");
+
+        assertThat(run("a long password\n", "console add-user ann --role operator --users " + file))
+                .isZero();
+
+        assertThat(Files.readString(file))
+                .startsWith("ann:operator:pbkdf2-sha256$")
+                .doesNotContain("password");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    private int run(String input, String line) {
+        Environment environment =
+                new Environment(Map.of(), new ByteArrayInputStream(input.getBytes(UTF_8)), false, false);
+        return Main.run(environment, new PrintWriter(output, true), new PrintWriter(output, true), line.split(" ", -1));
+    }
+
+    /** Runs a command in its own process until the console at the printed URL reports the broker. Returns its output. */
+    private String serveAndQuery(String line) throws Exception {
+        Path log = directory.resolve("output.log");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        command.addAll(List.of(line.split(" ", -1)));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ctrl-C stops."));
+            String url = Pattern.compile("(?m)^console +(\\S+)")
+                    .matcher(Files.readString(log))
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(1);
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                try (InputStream in = URI.create(url + "/api/cluster").toURL().openStream()) {
+                    assertThat(new String(in.readAllBytes(), UTF_8)).contains("\"broker-a\"", "\"failures\":[]");
+                }
+            });
+            return Files.readString(log);
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}

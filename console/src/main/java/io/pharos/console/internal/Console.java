@@ -1,0 +1,148 @@
+package io.pharos.console.internal;
+
+import io.javalin.Javalin;
+import io.javalin.compression.CompressionStrategy;
+import io.javalin.config.JavalinConfig;
+import io.pharos.base.Clock;
+import io.pharos.console.internal.api.ClusterApi;
+import io.pharos.console.internal.auth.Sessions;
+import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.console.internal.http.Assets;
+import io.pharos.console.internal.http.RequestGuard;
+import io.pharos.console.internal.http.Routes;
+import io.pharos.console.internal.http.SessionApi;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+import java.util.HashSet;
+import java.util.Set;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The web console. {@link #bind} is quick and reserves the port. {@link #start} loads the HTTP server and may run on
+ * another thread; connections wait until it is done. Thread-safe.
+ */
+public final class Console implements AutoCloseable {
+    private static final int MAX_THREADS = 24;
+    private static final int MAX_CONNECTIONS = 256;
+    private static final int MAX_REQUEST_BYTES = 1 << 20;
+
+    private final ConsoleConfig config;
+    private final Clock clock;
+    private final @Nullable UsersFile users;
+    private final ServerSocketChannel channel;
+    private @Nullable ClusterApi api;
+    private @Nullable Javalin server;
+
+    private Console(ConsoleConfig config, Clock clock, @Nullable UsersFile users, ServerSocketChannel channel) {
+        this.config = config;
+        this.clock = clock;
+        this.users = users;
+        this.channel = channel;
+    }
+
+    /**
+     * Checks the settings and opens the port.
+     *
+     * @throws java.net.BindException if the address is taken or not local
+     * @throws IOException with cause and remedy if the settings are unsafe or the users file is unusable
+     */
+    public static Console bind(ConsoleConfig config, Clock clock) throws IOException {
+        InetSocketAddress listen = config.listen();
+        if (listen.isUnresolved()) {
+            throw new IOException("unknown host " + listen.getHostString() + "; listen on a local address");
+        }
+        if (config.users() == null
+                && !(listen.getAddress().isLoopbackAddress()
+                        && config.hostNames().isEmpty())) {
+            throw new IOException("a console that other hosts can reach requires a login; create a users file with"
+                    + " 'pharos console add-user' and give it to the console, or listen on 127.0.0.1");
+        }
+        UsersFile users = config.users() == null ? null : UsersFile.open(config.users());
+        ServerSocketChannel channel = ServerSocketChannel.open();
+        try {
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(listen, MAX_CONNECTIONS);
+        } catch (IOException failure) {
+            channel.close();
+            throw failure;
+        }
+        return new Console(config, clock, users, channel);
+    }
+
+    /** The address for a browser on this host. */
+    public String url() {
+        InetAddress address = config.listen().getAddress();
+        String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
+        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + channel.socket().getLocalPort();
+    }
+
+    /** Starts to serve, unless the console is already closed. */
+    public synchronized void start() {
+        if (channel.isOpen()) {
+            ClusterApi cluster = new ClusterApi(config.cluster(), config.probeTimeout(), clock);
+            api = cluster;
+            server = Javalin.start(javalin -> configure(javalin, cluster));
+        }
+    }
+
+    private void configure(JavalinConfig javalin, ClusterApi cluster) {
+        javalin.startup.showJavalinBanner = false;
+        javalin.startup.showOldJavalinVersionWarning = false;
+        javalin.startup.startupWatcherEnabled = false;
+        javalin.http.maxRequestSize = MAX_REQUEST_BYTES;
+        javalin.http.compressionStrategy = CompressionStrategy.NONE;
+        javalin.http.prefer405over404 = true;
+        QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 2);
+        threads.setName("console");
+        threads.setStopTimeout(1000);
+        javalin.jetty.threadPool = threads;
+        javalin.jetty.addConnector(this::connector);
+
+        Set<String> hostNames = new HashSet<>(config.hostNames());
+        hostNames.add(config.listen().getHostString());
+        Sessions sessions = new Sessions(users, clock);
+        Assets assets = new Assets();
+        javalin.routes.before(new RequestGuard(users != null, hostNames, assets.importMapHash()));
+        Routes routes = new Routes(javalin.routes, sessions);
+        new SessionApi(sessions).register(routes);
+        cluster.register(routes);
+        assets.register(javalin.routes);
+    }
+
+    private ServerConnector connector(Server jetty, HttpConfiguration http) {
+        ServerConnector connector = new ServerConnector(jetty, 1, 1, new HttpConnectionFactory(http));
+        try {
+            connector.open(channel);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        jetty.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, connector));
+        return connector;
+    }
+
+    /** Running drains end, and their brokers stay read-only. */
+    @Override
+    public synchronized void close() {
+        if (server != null) {
+            server.stop();
+        }
+        if (api != null) {
+            api.close();
+        }
+        try {
+            channel.close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+}

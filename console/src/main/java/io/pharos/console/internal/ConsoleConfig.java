@@ -1,0 +1,25 @@
+package io.pharos.console.internal;
+
+import io.pharos.admin.internal.rpc.AdminConfig;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a console.
+ *
+ * @param listen port 0 picks a free port
+ * @param users the users file; null for no login, which only a loopback address allows
+ * @param hostNames further names under which browsers reach the console; they require {@code users}
+ * @param probeTimeout after which views leave out a server that does not respond at all
+ */
+public record ConsoleConfig(
+        AdminConfig cluster,
+        InetSocketAddress listen,
+        @Nullable Path users,
+        Set<String> hostNames,
+        Duration probeTimeout) {
+    public static final Duration DEFAULT_PROBE_TIMEOUT = Duration.ofSeconds(1);
+}

@@ -1,0 +1,69 @@
+package io.pharos.console.internal.api;
+
+import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.OffsetReset;
+import io.pharos.admin.internal.group.QueueAges;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.console.internal.http.Input;
+import io.pharos.console.internal.http.Routes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** The routes under {@code /api/groups}, except those for dead letters. */
+final class GroupApi {
+    private final AdminClient reader;
+    private final AdminClient writer;
+    private final Snapshots snapshots;
+
+    GroupApi(AdminClient reader, AdminClient writer, Snapshots snapshots) {
+        this.reader = reader;
+        this.writer = writer;
+        this.snapshots = snapshots;
+    }
+
+    void register(Routes routes) {
+        routes.read("/api/groups", this::list);
+        routes.read("/api/groups/{group}", this::describe);
+        routes.read(
+                "/api/groups/{group}/reset",
+                input -> Map.of("preview", plan(input).preview()));
+        routes.change(
+                HandlerType.POST,
+                "/api/groups/{group}/reset",
+                input -> plan(input).apply());
+        routes.change(
+                HandlerType.DELETE,
+                "/api/groups/{group}",
+                input -> new GroupAdmin(writer).delete(input.allow("cluster").text("cluster"), input.path("group")));
+    }
+
+    private Object list(Input input) {
+        boolean all = input.allow("q", "all", "offset", "limit").flag("all");
+        Partial<List<GroupAdmin.Summary>> groups = snapshots
+                .groups
+                .get()
+                .map(summaries -> summaries.stream()
+                        .filter(group -> all || !ResourceNames.isSystemGroup(group.name()))
+                        .toList());
+        return Listing.page(input, "groups", groups, GroupAdmin.Summary::name);
+    }
+
+    private Object describe(Input input) {
+        return Routes.report("group", QueueAges.describe(reader, Scope.ALL, input.path("group")));
+    }
+
+    private OffsetReset plan(Input input) {
+        String topic = input.allow("topic", "to").required("topic");
+        Instant time = switch (input.required("to")) {
+            case "earliest" -> Instant.EPOCH;
+            case "latest" -> null;
+            default -> input.time("to");
+        };
+        return Input.at("topic", () -> new OffsetReset(writer, Scope.ALL, input.path("group"), topic, time));
+    }
+}

@@ -1,0 +1,164 @@
+package io.pharos.console.internal.api;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.message.DeadLetters;
+import io.pharos.admin.internal.message.MessageFinder;
+import io.pharos.admin.internal.message.MessagePreview;
+import io.pharos.admin.internal.message.StoredMessage;
+import io.pharos.admin.internal.message.TestSender;
+import io.pharos.admin.internal.message.TopicTail;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.SendReceipt;
+import io.pharos.console.internal.http.ApiException;
+import io.pharos.console.internal.http.Input;
+import io.pharos.console.internal.http.Json;
+import io.pharos.console.internal.http.Routes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Finds, follows and sends messages, and lists and resends dead letters. */
+final class MessageApi {
+    private static final int DEFAULT_LIMIT = 50;
+    private static final int MAX_LIMIT = 200;
+    private static final int MAX_WAIT_SECONDS = 20;
+
+    private final AdminClient reader;
+    private final AdminClient writer;
+    private final AdminConfig config;
+
+    /** A search holds up to 24 Mi characters of bodies, and {@code standalone} shares its heap with the broker. */
+    private final Semaphore searches = new Semaphore(1, true);
+
+    MessageApi(AdminClient reader, AdminClient writer, AdminConfig config) {
+        this.reader = reader;
+        this.writer = writer;
+        this.config = config;
+    }
+
+    void register(Routes routes) {
+        routes.read("/api/topics/{topic}/messages", input -> exclusively(() -> find(input)));
+        routes.readByPost("/api/topics/{topic}/tail", input -> exclusively(() -> tail(input)));
+        routes.change(HandlerType.POST, "/api/topics/{topic}/messages", this::send);
+        routes.read("/api/groups/{group}/dead-letters", input -> exclusively(() -> deadLetters(input)));
+        routes.change(HandlerType.POST, "/api/groups/{group}/dead-letters/resend", this::resend);
+    }
+
+    private Object find(Input input) {
+        input.allow("id", "key", "from", "to", "limit");
+        MessageFinder finder = new MessageFinder(reader);
+        String topic = input.path("topic");
+        String id = input.text("id");
+        String key = input.text("key");
+        Instant from = input.time("from");
+        Instant to = input.time("to");
+        for (String field : List.of("id", "key")) {
+            if (input.has(field) && requireNonNullElse(input.text(field), "").isBlank()) {
+                throw ApiException.invalid(field, field + " must not be empty");
+            }
+        }
+        if (id != null) {
+            if (key != null || from != null || to != null) {
+                throw ApiException.invalid("id", "give either id, or any of key, from and to");
+            }
+            return report(Input.at("topic", () -> finder.byId(topic, id.strip())), MessagePreview::whole);
+        }
+        MessageFinder.TimeRange range = Input.at("to", () -> MessageFinder.TimeRange.of(from, to));
+        int limit = input.integer("limit", 1, MAX_LIMIT, DEFAULT_LIMIT);
+        return report(
+                Input.at(
+                        "topic",
+                        () -> key == null
+                                ? finder.byTime(topic, range, limit)
+                                : finder.byKey(topic, key.strip(), range, limit)),
+                MessagePreview::of);
+    }
+
+    private Object tail(Input input) {
+        Map<String, List<Long>> positions = input.allow("positions").offsets("positions");
+        Partial<TopicTail.Page> page =
+                Input.at("topic", () -> new TopicTail(reader).read(input.path("topic"), positions));
+        return Map.of(
+                "messages",
+                        page.value().messages().stream().map(MessageApi::json).toList(),
+                "positions", page.value().positions(),
+                "skipped", page.value().skipped(),
+                "failures", page.failures());
+    }
+
+    private List<Outcome> send(Input input) {
+        String topic = input.allow("body", "tag", "keys").path("topic");
+        new TopicAdmin(reader).requireExists(topic);
+        String tag = input.text("tag");
+        String[] keys = input.list("keys").toArray(String[]::new);
+        Message plain = build("body", () -> Message.of(topic, input.required("body")));
+        Message tagged = tag == null ? plain : build("tag", () -> plain.withTag(tag));
+        Message message = keys.length == 0 ? tagged : build("keys", () -> tagged.withKeys(keys));
+        SendReceipt receipt = TestSender.send(config, message);
+        return List.of(new Outcome(receipt.queue().brokerName(), true, receipt.messageId()));
+    }
+
+    private Object deadLetters(Input input) {
+        int limit = input.allow("limit").integer("limit", 1, MAX_LIMIT, DEFAULT_LIMIT);
+        return report(new DeadLetters(reader).list(input.path("group"), limit), MessagePreview::of);
+    }
+
+    private List<Outcome> resend(Input input) {
+        DeadLetters deadLetters = new DeadLetters(writer);
+        String group = input.allow("id").path("group");
+        // An empty id must not mean "all".
+        return input.has("id")
+                ? List.of(deadLetters.resend(group, input.required("id")))
+                : deadLetters.resendAll(group);
+    }
+
+    private static Message build(String field, Supplier<Message> step) {
+        try {
+            return step.get();
+        } catch (InvalidArgumentException invalid) {
+            throw ApiException.invalid(field, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static Object report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
+        return Routes.report(
+                "messages",
+                found.map(messages ->
+                        messages.stream().map(preview).map(MessageApi::json).toList()));
+    }
+
+    private static ObjectNode json(MessagePreview preview) {
+        return Json.tree(preview.message())
+                .put("bodyBytes", preview.bodyBytes())
+                .put("truncated", preview.truncated());
+    }
+
+    private Object exclusively(Supplier<Object> search) {
+        try {
+            if (!searches.tryAcquire(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new ApiException(503, null, "other message searches are running; try again");
+            }
+        } catch (InterruptedException interrupted) {
+            throw AdminException.interrupted();
+        }
+        try {
+            return search.get();
+        } finally {
+            searches.release();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.pharos.console.internal.api;
+
+import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.topic.RouteExplainer;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.console.internal.http.ApiException;
+import io.pharos.console.internal.http.Input;
+import io.pharos.console.internal.http.Routes;
+import io.pharos.protocol.frame.Quoted;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The routes under {@code /api/topics}, except those for messages. */
+final class TopicApi {
+    private static final int MAX_QUEUES = 65_535;
+
+    private final AdminClient reader;
+    private final TopicAdmin topics;
+    private final Snapshots snapshots;
+
+    TopicApi(AdminClient reader, AdminClient writer, Snapshots snapshots) {
+        this.reader = reader;
+        this.topics = new TopicAdmin(writer);
+        this.snapshots = snapshots;
+    }
+
+    void register(Routes routes) {
+        routes.read("/api/topics", this::list);
+        routes.read(
+                "/api/topics/{topic}",
+                input -> Routes.report("brokers", new TopicAdmin(reader).describe(Scope.ALL, input.path("topic"))));
+        routes.read(
+                "/api/topics/{topic}/route",
+                input -> Routes.report("nameServers", RouteExplainer.explain(reader, input.path("topic"))));
+        routes.change(HandlerType.POST, "/api/topics", this::create);
+        routes.change(HandlerType.PATCH, "/api/topics/{topic}", this::update);
+        routes.change(
+                HandlerType.DELETE,
+                "/api/topics/{topic}",
+                input -> topics.delete(input.allow("cluster").text("cluster"), input.path("topic")));
+    }
+
+    private Object list(Input input) {
+        input.allow("q", "all", "offset", "limit");
+        return Listing.page(
+                input,
+                "topics",
+                (input.flag("all") ? snapshots.allTopics : snapshots.userTopics).get(),
+                TopicAdmin.Summary::name);
+    }
+
+    private List<Outcome> create(Input input) {
+        input.allow("name", "queues", "permission", "ordered", "attributes", "cluster", "brokers");
+        String name = input.required("name");
+        Input.check("name", () -> ResourceNames.checkTopic(name));
+        TopicChange settings = settings(input, "queues", "queues");
+        List<Outcome> outcomes = Input.at(scopeField(input), () -> topics.create(scope(input), name, settings));
+        boolean exists = outcomes.stream().anyMatch(outcome -> outcome.detail().startsWith("already exists"));
+        return ApiException.requireSuccess(outcomes, exists ? "name" : null);
+    }
+
+    private List<Outcome> update(Input input) {
+        input.allow("readQueues", "writeQueues", "permission", "ordered", "attributes", "cluster", "brokers", "force");
+        String name = input.path("topic");
+        TopicChange change = settings(input, "readQueues", "writeQueues");
+        if (change.isEmpty()) {
+            throw new ApiException(400, null, "give at least one setting to change");
+        }
+        topics.requireExists(name);
+        Input.check(scopeField(input), () -> scope(input).requireOneCluster(topics.locate(scope(input), name)));
+        if (Input.at("writeQueues", () -> topics.removesReadQueues(scope(input), name, change))
+                && !input.flag("force")) {
+            throw new ApiException(
+                    409, "force", "fewer read queues hide the messages in the removed ones from consumers; confirm it");
+        }
+        return topics.update(scope(input), name, change);
+    }
+
+    private static TopicChange settings(Input input, String readField, String writeField) {
+        String permission = input.text("permission");
+        Map<String, String> attributes = new TreeMap<>();
+        for (String attribute : input.list("attributes")) {
+            String[] pair = attribute.split("=", 2);
+            if (pair.length != 2 || pair[0].isEmpty() || pair[1].isEmpty()) {
+                throw ApiException.invalid("attributes", "'" + Quoted.bounded(attribute) + "' must be KEY=VALUE");
+            }
+            attributes.put(pair[0], pair[1]);
+        }
+        return new TopicChange(
+                input.integer(readField, 1, MAX_QUEUES),
+                input.integer(writeField, 1, MAX_QUEUES),
+                permission == null ? null : Input.at("permission", () -> Permissions.parse(permission)),
+                input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
+                attributes);
+    }
+
+    private static Scope scope(Input input) {
+        return new Scope(input.text("cluster"), input.list("brokers"));
+    }
+
+    private static String scopeField(Input input) {
+        return input.list("brokers").isEmpty() ? "cluster" : "brokers";
+    }
+}

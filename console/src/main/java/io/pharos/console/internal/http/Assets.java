@@ -1,0 +1,96 @@
+package io.pharos.console.internal.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves the pages from the jar, and their libraries from WebJars. */
+public final class Assets {
+    private static final String ROOT = "/io/pharos/console/web/";
+    private static final Pattern FILE = Pattern.compile("(?:[a-z]+/)*[a-z0-9-]+\\.(js|css|svg)");
+    private static final Pattern IMPORT_MAP = Pattern.compile("(?s)<script type=\"importmap\">(.*?)</script>");
+    private static final Map<String, String> TYPES =
+            Map.of("js", "text/javascript; charset=utf-8", "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
+
+    private final byte[] index = read(ROOT + "index.html").orElseThrow();
+    private final Map<String, String> libraries = Map.of(
+            "lib/preact.js", webJar("preact") + "dist/preact.module.js",
+            "lib/preact-hooks.js", webJar("preact") + "hooks/dist/hooks.module.js",
+            "lib/uplot.js", webJar("uplot") + "dist/uPlot.esm.js",
+            "lib/uplot.css", webJar("uplot") + "dist/uPlot.min.css");
+
+    /** The Content-Security-Policy source that allows the page's import map. */
+    public String importMapHash() {
+        // Browsers normalize line ends before they hash a script.
+        Matcher script = IMPORT_MAP.matcher(new String(index, UTF_8).replace("\r\n", "\n"));
+        return "sha256-"
+                + hash(script.results().findFirst().orElseThrow().group(1).getBytes(UTF_8));
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/assets/<file>", this::file);
+        routes.get("/", this::page);
+        for (String section : List.of("topics", "groups", "messages", "brokers")) {
+            routes.get("/" + section, this::page);
+            routes.get("/" + section + "/<view>", this::page);
+        }
+    }
+
+    private void page(Context context) {
+        context.contentType("text/html; charset=utf-8").result(index);
+    }
+
+    private void file(Context context) {
+        String name = context.pathParam("file");
+        Matcher parts = FILE.matcher(name);
+        byte[] content = (parts.matches() ? read(libraries.getOrDefault(name, ROOT + name)) : Optional.<byte[]>empty())
+                .orElseThrow(() -> new ApiException(404, null, "no such file"));
+        // Javalin responds with 304 if the request has this ETag.
+        context.header("Cache-Control", "no-cache")
+                .header("ETag", '"' + hash(content) + '"')
+                .contentType(TYPES.getOrDefault(parts.group(1), ""))
+                .result(content);
+    }
+
+    private static String webJar(String name) {
+        Properties pom = new Properties();
+        try {
+            pom.load(new ByteArrayInputStream(read("/META-INF/maven/org.webjars.npm/" + name + "/pom.properties")
+                    .orElseThrow()));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        return "/META-INF/resources/webjars/" + name + "/" + pom.getProperty("version") + "/";
+    }
+
+    private static Optional<byte[]> read(String resource) {
+        try (InputStream in = Assets.class.getResourceAsStream(resource)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    private static String hash(byte[] content) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(content));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

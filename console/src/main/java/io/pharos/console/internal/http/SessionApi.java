@@ -1,0 +1,64 @@
+package io.pharos.console.internal.http;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.javalin.http.Context;
+import io.javalin.http.Cookie;
+import io.javalin.http.HandlerType;
+import io.javalin.http.SameSite;
+import io.pharos.console.internal.auth.Sessions;
+import java.util.Map;
+import java.util.Optional;
+
+/** Login and logout. */
+public final class SessionApi {
+    private static final String PATH = "/api/session";
+
+    private final Sessions sessions;
+
+    public SessionApi(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /** Browsers share cookies between the ports of a host. */
+    static String cookieName(Context context) {
+        return "pharos_session_" + context.req().getLocalPort();
+    }
+
+    public void register(Routes routes) {
+        routes.read(PATH, input -> routes.user(input.context()));
+        routes.open(HandlerType.POST, PATH, this::login);
+        routes.open(HandlerType.DELETE, PATH, this::logout);
+    }
+
+    private Object login(Input input) {
+        input.allow("name", "password");
+        Context context = input.context();
+        Optional<String> token;
+        try {
+            token = sessions.login(input.required("name"), input.required("password"), context.ip());
+        } catch (Sessions.ThrottledException throttled) {
+            throw new ApiException(429, null, "too many login attempts; try again in a minute");
+        }
+        Optional<Sessions.User> user = token.flatMap(sessions::user);
+        if (user.isEmpty()) {
+            Audit.log(context, null, input, 401, "login failed");
+            throw new ApiException(401, "password", "wrong user name or password");
+        }
+        Audit.log(context, user.get().name(), input, 200, "logged in");
+        setCookie(context, token.orElseThrow(), (int) Sessions.LIFETIME.toSeconds());
+        return user.get();
+    }
+
+    private Object logout(Input input) {
+        sessions.logout(requireNonNullElse(input.context().cookie(cookieName(input.context())), ""));
+        setCookie(input.context(), "", 0);
+        return Map.of();
+    }
+
+    private static void setCookie(Context context, String token, int maxAgeSeconds) {
+        boolean behindTls = requireNonNullElse(context.header("Origin"), "").startsWith("https:");
+        context.cookie(
+                new Cookie(cookieName(context), token, "/api", maxAgeSeconds, behindTls, true, null, SameSite.STRICT));
+    }
+}

@@ -1,0 +1,56 @@
+import { h, render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { ApiError, request, Session } from "./api.js";
+import { Broker } from "./pages/broker.js";
+import { Brokers } from "./pages/brokers.js";
+import { Group } from "./pages/group.js";
+import { Groups } from "./pages/groups.js";
+import { Login } from "./pages/login.js";
+import { Messages } from "./pages/messages.js";
+import { Overview } from "./pages/overview.js";
+import { Topic } from "./pages/topic.js";
+import { Topics } from "./pages/topics.js";
+import { applyPreferences } from "./preferences.js";
+import { followLink, segments } from "./router.js";
+import { Shell } from "./ui/shell.js";
+import { errorState } from "./ui/states.js";
+
+function page() {
+    const [section, name, tab] = segments();
+    switch (section) {
+        case "topics":
+            return name ? h(Topic, { key: name, name, tab }) : h(Topics, null);
+        case "groups":
+            return name ? h(Group, { key: name, name, tab }) : h(Groups, null);
+        case "brokers":
+            return name ? h(Broker, { key: name, name, tab }) : h(Brokers, null);
+        case "messages":
+            return h(Messages, null);
+        default:
+            return h(Overview, null);
+    }
+}
+
+/** @param {{initialUser: Api.User | null}} props */
+function App({ initialUser }) {
+    const [user, setUser] = useState(initialUser);
+    const [, setRevision] = useState(0);
+    useEffect(() => {
+        const rerender = () => setRevision((revision) => revision + 1);
+        addEventListener("popstate", rerender);
+        addEventListener("pharos:preferences", rerender);
+        addEventListener("pharos:logged-out", () => setUser(null));
+        addEventListener("click", followLink);
+    }, []);
+    return user ? h(Session.Provider, { value: user }, h(Shell, null, page())) : h(Login, { onLogin: setUser });
+}
+
+applyPreferences();
+request("GET", "/session").then(
+    (user) => render(h(App, { initialUser: user }), document.body),
+    (error) =>
+        render(
+            error instanceof ApiError && error.status === 401 ? h(App, { initialUser: null }) : errorState(error),
+            document.body,
+        ),
+);

@@ -1,0 +1,76 @@
+import { useResource } from "../api.js";
+import { el } from "../dom.js";
+import { bytes, count, duration, known, none } from "../format.js";
+import { t } from "../i18n.js";
+import { path } from "../router.js";
+import { badge, meter, page } from "../ui/parts.js";
+import { emptyState, loaded } from "../ui/states.js";
+import { table } from "../ui/table.js";
+import { brokerStatus, noBrokers, roleName } from "./topology.js";
+
+const DISK_WARNING_PERCENT = 75;
+
+/** @param {number} percent */
+const disk = (percent) =>
+    el("span.disk", meter(percent / 100, percent > DISK_WARNING_PERCENT ? "warn" : "info"), `${percent}%`);
+
+/** @param {{broker: Api.Broker, replica: Api.Replica}} row */
+function status({ broker, replica }) {
+    if (replica === broker.replicas[0]) return brokerStatus(broker);
+    return replica.stats ? badge("ok", t("Online")) : badge("bad", t("No response"));
+}
+
+/**
+ * One row for each master and slave.
+ * @param {Api.Broker[]} brokers
+ */
+export const replicaTable = (brokers) =>
+    table(
+        brokers.flatMap((broker) => broker.replicas.map((replica) => ({ broker, replica, stats: replica.stats }))),
+        [
+            {
+                title: t("Name"),
+                class: "nowrap",
+                cell: ({ broker }) => [
+                    el("a.name", { href: path`/brokers/${broker.name}` }, broker.name),
+                    el("p.muted", broker.cluster),
+                ],
+            },
+            {
+                title: t("Role"),
+                class: "nowrap",
+                cell: ({ replica }) => [roleName(replica), el("p.mono.muted", replica.address)],
+            },
+            { title: t("Status"), cell: status },
+            { title: t("Version"), cell: ({ stats }) => known(stats?.version, String) },
+            { title: t("In, msg/s"), class: "number", cell: ({ stats }) => count(stats?.inPerSecond) },
+            { title: t("Out, msg/s"), class: "number", cell: ({ stats }) => count(stats?.outPerSecond) },
+            {
+                title: t("Replica lag"),
+                class: "number",
+                cell: ({ replica }) => (replica.role === "master" ? none() : known(replica.lagBytes, bytes)),
+            },
+            { title: t("Disk"), cell: ({ stats }) => known(stats?.diskPercent, disk) },
+            {
+                title: t("Uptime"),
+                class: "number",
+                cell: ({ stats }) => known(stats?.uptimeSeconds, (seconds) => duration(seconds * 1000)),
+            },
+        ],
+    );
+
+export function Brokers() {
+    /** @type {Resource<Api.Cluster>} */
+    const resource = useResource("/cluster");
+    /** @param {Api.Cluster} data */
+    const content = ({ cluster }) => {
+        if (cluster.brokers.length > 0) return replicaTable(cluster.brokers);
+        return cluster.nameServers.some((server) => server.brokers !== null)
+            ? noBrokers()
+            : emptyState("warning", t("The brokers are unknown until a name server responds"));
+    };
+    return page(
+        { title: t("Brokers") },
+        loaded(resource, (data) => el("div.card", content(data))),
+    );
+}

@@ -1,0 +1,156 @@
+import { h } from "preact";
+import { useResource } from "../api.js";
+import { el } from "../dom.js";
+import { count, duration, known, none, number } from "../format.js";
+import { t } from "../i18n.js";
+import { path } from "../router.js";
+import { action, deleteAction } from "../ui/dialog.js";
+import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
+import { banner, emptyState, loaded } from "../ui/states.js";
+import { pagedTable, table } from "../ui/table.js";
+import { DeadLetters } from "./dead-letters.js";
+import { groupStatus, memberCount } from "./groups.js";
+import { ResetOffsets } from "./reset.js";
+
+/** @param {string} topic */
+const topicLink = (topic) => el("a.name", { href: path`/topics/${topic}` }, topic);
+
+/**
+ * @param {Api.Queue} queue
+ * @param {boolean} online
+ */
+function queueStatus({ stuck, lag }, online) {
+    if (stuck) return [badge("bad", t("Stuck")), el("p.muted", stuck)];
+    if (lag === 0) return badge("ok", t("Caught up"));
+    return online ? badge("info", t("Behind")) : badge("warn", t("No consumer online"));
+}
+
+/** @param {Api.Group} group */
+function queues(group) {
+    if (group.broadcasting) {
+        return el(
+            "div.card",
+            emptyState(
+                "groups",
+                t("Broadcasting"),
+                t("Each member keeps its own offsets, so the brokers do not know the lag."),
+            ),
+        );
+    }
+    if (group.queues.length === 0) {
+        return el(
+            "div.card",
+            emptyState("topics", t("No queues"), t("The group has no subscription and no committed offset.")),
+        );
+    }
+    const largest = group.queues.reduce((max, { lag }) => Math.max(max, lag), 1);
+    const isRetry = (/** @type {Api.Queue} */ queue) => Number(queue.topic.startsWith("%RETRY%"));
+    const rows = group.queues.toSorted((a, b) => Number(!a.stuck) - Number(!b.stuck) || isRetry(a) - isRetry(b));
+    return el(
+        "div.card",
+        pagedTable(rows, [
+            { title: t("Topic"), cell: (queue) => topicLink(queue.topic) },
+            { title: t("Broker"), class: "nowrap", cell: (queue) => queue.broker },
+            { title: t("Queue"), class: "number", cell: (queue) => queue.queueId },
+            { title: t("Offset"), class: "number", cell: ({ offset }) => (offset === null ? none() : number(offset)) },
+            { title: t("Max offset"), class: "number", cell: (queue) => number(queue.maxOffset) },
+            { title: t("Lag"), class: "number", cell: (queue) => number(queue.lag) },
+            { title: "", class: "bar short", cell: (queue) => meter(queue.lag / largest, "warn") },
+            {
+                title: t("Age"),
+                class: "number",
+                cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
+            },
+            { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group.members.length > 0) },
+        ]),
+    );
+}
+
+/** @param {Api.Group} group */
+function members(group) {
+    if (group.members.length === 0) {
+        return el(
+            "div.card",
+            emptyState(
+                "groups",
+                t("No consumer online"),
+                t("Start a consumer of this group. It resumes at the committed offsets."),
+            ),
+        );
+    }
+    const clients = pagedTable(group.members, [
+        { title: t("Client ID"), cell: (member) => known(member.clientId, (id) => el("span.mono", id)) },
+        { title: t("Address"), cell: (member) => known(member.address, (address) => el("span.mono", address)) },
+        { title: t("Language"), cell: (member) => known(member.language, (name) => badge("plain", name)) },
+    ]);
+    const subscriptions = table(Object.entries(group.subscriptions), [
+        { title: t("Topic"), cell: ([topic]) => topicLink(topic) },
+        { title: t("Filter"), cell: ([, filter]) => el("span.mono", filter) },
+    ]);
+    return el("div.stack", card(t("Members"), null, clients), card(t("Subscriptions"), null, subscriptions));
+}
+
+/**
+ * @param {Api.Group} group
+ * @param {boolean} complete
+ */
+function summary(group, complete) {
+    const ages = group.queues.filter(({ lag }) => lag > 0).map(({ ageMillis }) => ageMillis);
+    const oldest = complete && !ages.includes(null) ? ages.reduce((max, age) => Math.max(max ?? 0, age ?? 0), 0) : null;
+    // Only members tell the brokers their mode.
+    const mode = group.broadcasting ? t("Broadcasting") : t("Clustering");
+    return stats([
+        [t("Lag"), count(group.lag), t("messages")],
+        [t("Oldest unconsumed message"), group.lag === 0 || group.broadcasting ? none() : known(oldest, duration)],
+        [t("Members"), memberCount(group.members.length, complete)],
+        [t("Mode"), group.members.length > 0 ? mode : none()],
+    ]);
+}
+
+/** @param {{name: string, tab?: string}} props */
+export function Group({ name, tab }) {
+    const base = path`/groups/${name}`;
+    /** @type {Resource<Api.Report<{group: Api.Group}>>} */
+    const resource = useResource(base);
+    const complete = resource.data?.failures.length === 0;
+    const current = resource.data?.group;
+    const topics = [...new Set(current?.queues.map(({ topic }) => topic))];
+    const actions = current && [
+        deleteAction({
+            name,
+            warning: t("This deletes the group with its offsets, retries and dead letters."),
+            path: base,
+            list: "/groups",
+        }),
+        topics.length > 0 &&
+            action({
+                label: t("Reset offsets"),
+                icon: "undo",
+                style: "primary",
+                dialog: (onClose) => h(ResetOffsets, { group: name, topics, onClose }),
+            }),
+    ];
+    /** @param {{group: Api.Group}} data */
+    const content = ({ group }) => {
+        // A stuck queue is explained in its row.
+        const findings = group.findings.filter(
+            (text) => !group.queues.some(({ stuck }) => stuck && text.endsWith(stuck)),
+        );
+        return [
+            findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10)),
+            summary(group, complete),
+            tabs([
+                [base, t("Queues"), tab !== "members" && tab !== "dead-letters"],
+                [`${base}/members`, t("Members"), tab === "members"],
+                [`${base}/dead-letters`, t("Dead letters"), tab === "dead-letters"],
+            ]),
+            tab === "dead-letters"
+                ? h(DeadLetters, { group: name })
+                : tab === "members"
+                  ? members(group)
+                  : queues(group),
+        ];
+    };
+    const badges = current && groupStatus(current.members.length, current.findings.length, complete);
+    return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));
+}

@@ -1,0 +1,85 @@
+import { el } from "../dom.js";
+import { bytes, count, known } from "../format.js";
+import { t } from "../i18n.js";
+import { path } from "../router.js";
+import { icon } from "../ui/icons.js";
+import { badge } from "../ui/parts.js";
+import { emptyState } from "../ui/states.js";
+
+/** @param {Api.Broker} broker */
+export const masterOf = (broker) => broker.replicas.find(({ role }) => role === "master");
+
+/** @param {Api.Broker} broker */
+export function brokerStatus(broker) {
+    const master = masterOf(broker);
+    if (!master) return badge("bad", t("No master"));
+    if (!master.stats) return badge("bad", t("No response"));
+    return broker.writesStopped ? badge("warn", t("Writes stopped")) : badge("ok", t("Writable"));
+}
+
+/** @param {Api.Replica} replica */
+export const roleName = ({ role, id }) => (role === "master" ? t("Master") : t("Slave {0}", id));
+
+export const noBrokers = () =>
+    emptyState(
+        "brokers",
+        t("No broker is registered"),
+        t("Start one with this command:"),
+        el("code.command", "pharos broker -n ADDRESSES"),
+    );
+
+/** @param {Api.NameServer} server */
+const nameServer = (server) =>
+    el(
+        "li.node",
+        { class: server.brokers === null && "down" },
+        icon("nameServer"),
+        el("div", el("div.node-title", t("Name server")), el("div.mono.muted", server.address)),
+        server.brokers === null ? badge("bad", t("No response")) : badge("ok", t("Online")),
+    );
+
+/** @param {Api.Replica} replica */
+function replicaRow(replica) {
+    const figure =
+        replica.role === "master"
+            ? [el("div", count(replica.stats?.inPerSecond)), el("div.muted", t("msg/s in"))]
+            : [el("div", known(replica.lagBytes, bytes)), el("div.muted", t("behind"))];
+    return el(
+        `li.replica.${replica.role}`,
+        el(`span.dot.${replica.stats ? "ok" : "bad"}`, { title: replica.stats ? t("Online") : t("No response") }),
+        el("div.grow", el("div.node-title", roleName(replica)), el("div.mono.muted", replica.address)),
+        el("div.figure", figure),
+    );
+}
+
+/** @param {Api.Broker} broker */
+function brokerGroup(broker) {
+    const fences = new Set(broker.fences.map(({ topic, reason }) => (topic ? `${topic}: ${reason}` : reason)));
+    return el(
+        "li.broker-group",
+        { class: masterOf(broker)?.stats ? broker.writesStopped && "stopped" : "down" },
+        el(
+            "div.broker-title",
+            el("a.name.grow", { href: path`/brokers/${broker.name}`, title: broker.cluster }, broker.name),
+            brokerStatus(broker),
+        ),
+        el("ul", broker.replicas.map(replicaRow)),
+        [...fences].map((fence) => el("p.fence", t("Stop-write: {0}", fence))),
+    );
+}
+
+/**
+ * Draws the name servers above the broker groups that register with them.
+ * @param {Api.Cluster["cluster"]} cluster
+ */
+export function topology({ nameServers, brokers }) {
+    const responds = nameServers.some((server) => server.brokers !== null);
+    const absent = responds
+        ? noBrokers()
+        : emptyState("warning", t("The brokers are unknown until a name server responds"));
+    return el(
+        "div.topology",
+        el("ul.tier.name-servers", nameServers.map(nameServer)),
+        brokers.length > 0 ? el("ul.tier.broker-groups", brokers.map(brokerGroup)) : absent,
+    );
+}

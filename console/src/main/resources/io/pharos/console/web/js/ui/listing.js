@@ -1,0 +1,51 @@
+/** A list that the server searches and splits into pages. Its state is in the URL. */
+import { useResource } from "../api.js";
+import { el } from "../dom.js";
+import { number } from "../format.js";
+import { t } from "../i18n.js";
+import { query, updateQuery, withQuery } from "../router.js";
+import { searchBox } from "./parts.js";
+import { emptyState, loaded } from "./states.js";
+import { pager } from "./table.js";
+
+/**
+ * @template T
+ * @param {string} path
+ * @returns {Resource<T>}
+ */
+export const useListing = (path) =>
+    useResource(withQuery(path, { q: query("q"), all: query("all"), offset: query("offset") }), {
+        intervalMillis: 5000,
+        keepPrevious: true,
+    });
+
+/**
+ * @template {Api.Report<{total: number}>} T
+ * @param {Resource<T>} resource
+ * @param {{search: string, showAll: string, empty: Children, render: (data: T) => Children}} options
+ */
+export function listing(resource, { search, showAll, empty, render }) {
+    const toggleAll = () => updateQuery({ all: query("all") ? null : "true", offset: null });
+    /** @param {T} data */
+    const content = (data) => {
+        if (data.total > 0) {
+            return [render(data), pager(Number(query("offset")), data.total, (offset) => updateQuery({ offset }))];
+        }
+        if (data.failures.length > 0) return emptyState("warning", t("Nothing on the servers that responded"));
+        return query("q") ? emptyState("search", t("Nothing matches “{0}”", query("q"))) : empty;
+    };
+    return el(
+        "div.stack",
+        el(
+            "div.row.toolbar",
+            searchBox(query("q"), search, (q) => updateQuery({ q, offset: null })),
+            el(
+                "label.check.grow",
+                el("input", { type: "checkbox", checked: !!query("all"), onChange: toggleAll }),
+                showAll,
+            ),
+            resource.data?.failures.length === 0 && el("span.muted", t("{0} in total", number(resource.data.total))),
+        ),
+        loaded(resource, (data) => el("div.card", content(data))),
+    );
+}

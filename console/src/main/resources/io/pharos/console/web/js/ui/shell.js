@@ -1,0 +1,122 @@
+import { h } from "preact";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { request, Session } from "../api.js";
+import { el } from "../dom.js";
+import { t } from "../i18n.js";
+import { isDark, language, prefer } from "../preferences.js";
+import { navigate, segments } from "../router.js";
+import { Dialog } from "./dialog.js";
+import { icon } from "./icons.js";
+import { Toast } from "./toast.js";
+
+/** @returns {{name: import("./icons.js").IconName, href: string, key: string, label: string}[]} */
+const sections = () => [
+    { name: "overview", href: "/", key: "o", label: t("Overview") },
+    { name: "topics", href: "/topics", key: "t", label: t("Topics") },
+    { name: "groups", href: "/groups", key: "g", label: t("Consumer groups") },
+    { name: "messages", href: "/messages", key: "m", label: t("Messages") },
+    { name: "brokers", href: "/brokers", key: "b", label: t("Brokers") },
+];
+
+/** @param {() => void} showHelp */
+function listenForShortcuts(showHelp) {
+    let previous = "";
+    /** @param {KeyboardEvent} event */
+    const listener = (event) => {
+        const typing = event.target instanceof Element && event.target.closest("input, textarea, select, dialog");
+        if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
+        const section = previous === "g" ? sections().find(({ key }) => key === event.key) : undefined;
+        previous = section ? "" : event.key;
+        if (section) {
+            navigate(section.href);
+        } else if (event.key === "?") {
+            showHelp();
+        } else if (event.key === "/") {
+            event.preventDefault();
+            /** @type {HTMLElement | null} */ (document.querySelector("main input:not([type=checkbox])"))?.focus();
+        }
+    };
+    addEventListener("keydown", listener);
+    return () => removeEventListener("keydown", listener);
+}
+
+function shortcutList() {
+    const shortcuts = [
+        ...sections().map(({ key, label }) => [label, "g", key]),
+        [t("Search"), "/"],
+        [t("Close"), "Esc"],
+    ];
+    return el(
+        "div.dialog-body",
+        shortcuts.map(([label, ...keys]) =>
+            el(
+                "div.row",
+                el("span.grow", label),
+                keys.map((key) => el("kbd", key)),
+            ),
+        ),
+    );
+}
+
+/**
+ * @param {import("./icons.js").IconName} name
+ * @param {string} label
+ * @param {() => void} onClick
+ */
+const setting = (name, label, onClick) =>
+    el("button.nav-item", { type: "button", title: label, onClick }, icon(name), el("span", label));
+
+export const brand = () => el("div.brand", el("img", { src: "/assets/logo.svg", alt: "" }), el("span", "Pharos"));
+
+export const preferenceButtons = () => [
+    language() === "en"
+        ? setting("language", "简体中文", () => prefer("language", "zh-CN"))
+        : setting("language", "English", () => prefer("language", "en")),
+    isDark()
+        ? setting("sun", t("Light theme"), () => prefer("theme", "light"))
+        : setting("moon", t("Dark theme"), () => prefer("theme", "dark")),
+];
+
+async function logout() {
+    await request("DELETE", "/session");
+    dispatchEvent(new Event("pharos:logged-out"));
+}
+
+/** @param {{children?: Children}} props */
+export function Shell({ children }) {
+    const user = useContext(Session);
+    const [help, setHelp] = useState(false);
+    const main = useRef(/** @type {HTMLElement | null} */ (null));
+    const [section = "overview", name] = segments();
+    useEffect(() => listenForShortcuts(() => setHelp(true)), []);
+    useEffect(() => {
+        main.current?.focus({ preventScroll: true });
+        scrollTo(0, 0);
+    }, [section, name]);
+    const links = sections().map((item) =>
+        el(
+            "a.nav-item",
+            { href: item.href, title: item.label, "aria-current": item.name === section ? "page" : null },
+            icon(item.name),
+            el("span", item.label),
+        ),
+    );
+    return el(
+        "div.shell",
+        el(
+            "aside.sidebar",
+            brand(),
+            el("nav", links),
+            el(
+                "div.settings",
+                preferenceButtons(),
+                setting("keyboard", t("Keyboard shortcuts"), () => setHelp(true)),
+                user.name && setting("logout", t("Log out"), logout),
+                user.name && el("div.user", `${user.name} · ${user.role === "viewer" ? t("viewer") : t("operator")}`),
+            ),
+        ),
+        el("main", { ref: main, tabIndex: -1 }, children),
+        help && h(Dialog, { title: t("Keyboard shortcuts"), onClose: () => setHelp(false) }, shortcutList()),
+        h(Toast, null),
+    );
+}

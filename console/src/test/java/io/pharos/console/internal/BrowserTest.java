@@ -1,0 +1,284 @@
+package io.pharos.console.internal;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.console.internal.auth.Role;
+import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.testkit.TestPorts;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operates real servers through Chromium. Any script error, policy violation or request to another host fails a test. */
+class BrowserTest {
+    private static final String MARKUP = "<img id=injected src=x onerror=alert(1)><b>bold</b>";
+
+    private static Playwright playwright;
+    private static Browser browser;
+
+    private final List<String> problems = new ArrayList<>();
+    private TestCluster cluster;
+    private BrokerClient broker;
+    private String url;
+    private Page page;
+
+    @BeforeAll
+    static void launch() {
+        playwright = Playwright.create(
+                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        browser = playwright
+                .chromium()
+                .launch(new BrowserType.LaunchOptions()
+                        .setExecutablePath(chromium())
+                        .setArgs(List.of("--disable-gpu", "--disable-quic")));
+        PlaywrightAssertions.setDefaultAssertionTimeout((double) TestCluster.TIMEOUT.toMillis());
+    }
+
+    private static Path chromium() {
+        String configured = System.getenv("CHROMIUM");
+        if (configured != null) {
+            return Path.of(configured);
+        }
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .map(directory -> Path.of(directory, "chromium"))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("install chromium, or set CHROMIUM to its path"));
+    }
+
+    @AfterAll
+    static void quit() {
+        playwright.close();
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory);
+        broker = cluster.startBroker("broker-a", Map.of());
+        url = cluster.startConsole().url();
+        page = browser.newPage(new Browser.NewPageOptions().setLocale("en-US"));
+        page.setDefaultTimeout((double) TestCluster.TIMEOUT.toMillis());
+        page.onPageError(problems::add);
+        page.onConsoleMessage(message -> {
+            boolean refusedInput =
+                    message.location().contains("/api/") && message.text().contains("status of 4");
+            if (message.type().equals("error") && !refusedInput) {
+                problems.add(message.location() + ": " + message.text());
+            }
+        });
+        page.onRequest(request -> {
+            if (!request.url().startsWith(url) && !request.url().startsWith("data:")) {
+                problems.add("request to " + request.url());
+            }
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        page.close();
+        cluster.close();
+        Assertions.assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void createsATopicSendsAMessageAndFindsIt() {
+        open("/topics");
+        assertThat(page.getByText("No topics yet")).isVisible();
+        button("Create topic").click();
+        field("Name").fill("not valid");
+        button("Create").click();
+        assertThat(field("Name")).hasAttribute("aria-invalid", "true");
+        assertThat(page.locator(".field-error")).containsText("not valid");
+        field("Name").fill("orders%1");
+        field("Queues per broker").fill("2");
+        page.keyboard().press("Enter");
+        assertThat(page).hasURL(url + "/topics/orders%251");
+        cluster.awaitRoute("orders%1", 1);
+
+        button("Edit").click();
+        field("Read queues").fill("4");
+        button("Save").click();
+        assertThat(figure("Queues")).hasText("4");
+        link("Route").click();
+        assertThat(page.getByText("Clients get a route")).isVisible();
+
+        page.locator(".tabs").getByText("Messages").click();
+        assertThat(page.getByText("Waiting for messages")).isVisible();
+        button("Send message").click();
+        field("Body").fill("{\"id\":9007199254740993}");
+        field("Keys").fill("order-7");
+        button("Send").click();
+        assertThat(page.locator("tr.expandable")).containsText("order-7");
+
+        link("By key").click();
+        field("Key").fill("order-7");
+        button("Find").click();
+        page.reload();
+        assertThat(page.locator("pre")).hasText("{ \"id\": 9007199254740993 }");
+        button("Hex").click();
+        assertThat(page.locator("pre")).containsText("000000 7b 22 69 64");
+        page.locator(".facts a").click();
+        assertThat(field("Message ID or offset ID")).isVisible();
+        assertThat(page.locator("tr.expandable")).containsText("order-7");
+        link("By time").click();
+        button("Find").click();
+        assertThat(page.locator("tr.expandable")).containsText("order-7");
+    }
+
+    @Test
+    void showsLagResetsAfterAPreviewAndResendsDeadLetters() {
+        cluster.createTopic("orders", 1);
+        MessageId first = TestCluster.send(broker, "orders", "poison");
+        TestCluster.send(broker, "orders", "two");
+        TestCluster.send(broker, "orders", "three");
+        TestCluster.commit(broker, "billing", "orders", 1);
+        TestCluster.makeDeadLetter(broker, "billing", first);
+
+        open("/");
+        assertThat(figure("Consumer lag")).hasText("2messages");
+        assertThat(page.locator(".chart canvas")).hasCount(2);
+        link("Consumer groups").click();
+        link("billing").click();
+        assertThat(page.locator("tbody")).containsText("No consumer online");
+        button("Reset offsets").click();
+        assertThat(page.getByText("Messages redelivered: 1. Messages skipped: 0."))
+                .isVisible();
+        field("Resume at").selectOption("latest");
+        assertThat(page.getByText("Messages redelivered: 0. Messages skipped: 2."))
+                .isVisible();
+        Assertions.assertThat(broker.offsets().get("billing", "orders", 0)).isEqualTo(1);
+        button("Apply reset").click();
+        assertThat(figure("Lag")).hasText("0messages");
+        Assertions.assertThat(broker.offsets().get("billing", "orders", 0)).isEqualTo(3);
+
+        link("Dead letters").click();
+        assertThat(page.locator("tr.expandable")).containsText("poison");
+        button("Resend all").click();
+        page.locator("dialog [type=submit]").click();
+        assertThat(page.getByText("No pending dead letters")).isVisible();
+    }
+
+    @Test
+    void drainsABrokerAndUndoesIt() throws Exception {
+        cluster.startBroker("broker-b", Map.of());
+        cluster.createTopic("orders", 1);
+        TestCluster.send(broker, "orders", "one");
+        TestCluster.commit(broker, "billing", "orders", 0);
+
+        open("/brokers/broker-a/drain");
+        button("Start drain").click();
+        button("Stop writes and drain").click();
+        assertThat(page.getByText("Do not stop broker-a yet")).isVisible();
+        assertThat(page.locator("section tbody")).containsText("billing");
+        assertThat(page.locator(".page-header")).containsText("Writes stopped");
+        broker.commit("billing", "orders", 0, 1);
+        assertThat(page.getByText("broker-a is safe to stop")).isVisible();
+
+        button("Undo drain").click();
+        button("Resume writes").click();
+        assertThat(button("Start drain")).isVisible();
+        Assertions.assertThat(Permissions.canWrite(broker.permission())).isTrue();
+    }
+
+    @Test
+    void markupStaysText() {
+        cluster.createTopic("orders", 1);
+        TestCluster.send(broker, "orders", 0, MARKUP.getBytes(UTF_8), "KEYS\u0001" + MARKUP + "\u0002");
+        cluster.join(broker, "billing", MARKUP, "orders");
+
+        open("/messages?topic=orders");
+        page.locator("tr.expandable").click();
+        assertThat(page.locator("pre")).hasText(MARKUP);
+        assertThat(page.locator(".clip")).hasText(MARKUP);
+        assertThat(page.locator("main img, main b")).hasCount(0);
+
+        open("/groups/billing/members");
+        assertThat(page.locator("td").first()).hasText(MARKUP);
+        assertThat(page.locator("main img, main b")).hasCount(0);
+    }
+
+    @Test
+    void unreachableBrokerIsMarkedAndLagIsUnknown() {
+        cluster.createTopic("orders", 1);
+        TestCluster.commit(broker, "billing", "orders", 0);
+        cluster.register("broker-z", 0, "127.0.0.1:" + TestPorts.reserve());
+
+        open("/");
+        assertThat(page.locator(".broker-group.down")).containsText("broker-z");
+        assertThat(page.locator(".findings")).containsText("broker-z");
+        link("Consumer groups").click();
+        assertThat(page.getByText("Incomplete: no data from broker-z")).isVisible();
+        assertThat(page.locator("td.number").last()).hasText("unknown");
+    }
+
+    @Test
+    void viewerLogsInAndUsesKeyboardLanguageAndTheme(@TempDir Path directory) throws Exception {
+        Path users = directory.resolve("users");
+        UsersFile.put(users, "vera", Role.VIEWER, "veras password");
+        url = cluster.startConsole(users, Set.of(), TestCluster.TIMEOUT).url();
+
+        open("/");
+        field("User name").fill("vera");
+        field("Password").fill("veras password");
+        page.keyboard().press("Enter");
+        assertThat(page.locator(".chart canvas")).hasCount(2);
+        page.keyboard().type("gt");
+        assertThat(button("Create topic")).isDisabled();
+        page.keyboard().type("/abc");
+        assertThat(page).hasURL(url + "/topics?q=abc");
+
+        button("Dark theme").click();
+        button("简体中文").click();
+        page.reload();
+        assertThat(page.locator("h1")).hasText("主题");
+        assertThat(page.locator("html")).hasCSS("color-scheme", "dark");
+        button("退出登录").click();
+        assertThat(field("密码")).isVisible();
+    }
+
+    private void open(String path) {
+        page.navigate(url + path);
+        Assertions.assertThat(problems).isEmpty();
+    }
+
+    private Locator button(String name) {
+        return page.getByRole(
+                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private Locator link(String name) {
+        return page.getByRole(
+                AriaRole.LINK, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private Locator field(String label) {
+        return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
+    }
+
+    private Locator figure(String label) {
+        return page.locator(".stats dt:text-is('" + label + "') + dd");
+    }
+}

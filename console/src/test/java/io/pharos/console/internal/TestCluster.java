@@ -1,0 +1,219 @@
+package io.pharos.console.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.topic.RouteExplainer;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.Membership;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.Registration;
+import io.pharos.protocol.route.RegistrationCodec;
+import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A name server, brokers and consoles in this process. */
+final class TestCluster implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    final AdminClient admin;
+    private final Path directory;
+    private final NameServer nameServer;
+    private final AdminConfig config;
+    private final Deque<Runnable> cleanup = new ArrayDeque<>();
+
+    TestCluster(Path directory) throws Exception {
+        this.directory = directory;
+        Map<String, String> flags = Map.of(
+                "bindAddress", "127.0.0.1",
+                "listenPort", "0",
+                "metricsPort", "-1",
+                "dataDir", directory.resolve("nameserver").toString());
+        nameServer = NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system());
+        cleanup.push(nameServer::close);
+        config = new AdminConfig(List.of(nameServer.address()), TIMEOUT, null, null);
+        admin = newClient();
+    }
+
+    Console startConsole(Path users, Set<String> hostNames, Duration probeTimeout) throws IOException {
+        Console console = Console.bind(
+                new ConsoleConfig(
+                        config,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        users,
+                        hostNames,
+                        probeTimeout),
+                Clock.system());
+        cleanup.push(console::close);
+        console.start();
+        return console;
+    }
+
+    Console startConsole() throws IOException {
+        return startConsole(null, Set.of(), TIMEOUT);
+    }
+
+    BrokerClient startBroker(String name, Map<String, String> settings) throws Exception {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("namesrvAddr", nameServer.address());
+        startUnregisteredBroker(name, all);
+        Discovery discovery = new Discovery(admin);
+        await().atMost(TIMEOUT)
+                .until(() -> discovery.brokers().value().stream()
+                        .anyMatch(broker -> broker.name().equals(name)));
+        return discovery.broker(name);
+    }
+
+    /** Returns its address. */
+    String startUnregisteredBroker(String name, Map<String, String> settings) throws Exception {
+        Map<String, String> flags = new HashMap<>(Map.of(
+                "bindAddress", "127.0.0.1",
+                "brokerIP1", "127.0.0.1",
+                "listenPort", Integer.toString(TestPorts.reserve()),
+                "metricsPort", "-1",
+                "brokerName", name,
+                "storePathRootDir", directory.resolve(name).toString(),
+                "mappedFileSizeCommitLog", "8388608",
+                "mappedFileSizeConsumeQueue", "20000",
+                "diskMaxUsedSpaceRatio", "95",
+                "permissionGraceSeconds", "0"));
+        flags.putAll(Map.of("maxHashSlotNum", "1000", "maxIndexNum", "40000"));
+        flags.putAll(settings);
+        Broker broker = Broker.start(BrokerConfig.reader().flags(flags).build(), Clock.system());
+        cleanup.push(broker::close);
+        return broker.address();
+    }
+
+    /** Tells the name server that a broker runs at an address. */
+    void register(String name, long id, String address) {
+        byte[] body =
+                RegistrationCodec.encodePlain(new Registration(new DataVersion(0, 1, 1), Map.of(), Map.of(), null), 0);
+        newClient()
+                .call(
+                        nameServer.address(),
+                        new RegisterBroker(
+                                name,
+                                address,
+                                "DefaultCluster",
+                                address,
+                                id,
+                                3_600_000L,
+                                false,
+                                false,
+                                0,
+                                null,
+                                ByteBuffer.wrap(body)));
+    }
+
+    /** Creates a topic on all brokers and waits for its route. */
+    void createTopic(String topic, int queues) {
+        int brokers = new TopicAdmin(admin)
+                .create(Scope.ALL, topic, new TopicChange(queues, queues, null, null, Map.of()))
+                .size();
+        awaitRoute(topic, brokers);
+    }
+
+    void awaitRoute(String topic, int brokers) {
+        await().atMost(TIMEOUT)
+                .until(() -> RouteExplainer.explain(admin, topic)
+                                .value()
+                                .get(0)
+                                .explanation()
+                                .brokers()
+                                .size()
+                        == brokers);
+    }
+
+    static MessageId send(BrokerClient broker, String topic, int queueId, byte[] body, String properties) {
+        SendMessage request = new SendMessage(
+                SendMessage.Form.SHORT,
+                "producers",
+                topic,
+                "TBW102",
+                1,
+                queueId,
+                0,
+                Clock.system().wallMillis(),
+                0,
+                properties,
+                0,
+                false,
+                null,
+                false,
+                ByteBuffer.wrap(body));
+        return MessageId.parse(
+                SendMessage.Answer.from(broker.call(request).ext()).msgId());
+    }
+
+    static MessageId send(BrokerClient broker, String topic, String body) {
+        return send(broker, topic, 0, body.getBytes(UTF_8), "");
+    }
+
+    static void commit(BrokerClient broker, String group, String topic, long offset) {
+        broker.putGroup(GroupConfig.of(group));
+        broker.commit(group, topic, 0, offset);
+    }
+
+    static void makeDeadLetter(BrokerClient broker, String group, MessageId id) {
+        broker.call(new SendBack(id.physicalOffset(), group, -1, null, null, false, 16));
+    }
+
+    /** Adds a member that never pulls. */
+    void join(BrokerClient broker, String group, String clientId, String topic) {
+        Membership membership = new Membership(
+                group,
+                "CONSUME_PASSIVELY",
+                "CLUSTERING",
+                "CONSUME_FROM_FIRST_OFFSET",
+                false,
+                new TreeMap<>(Map.of(topic, Subscription.toTags(topic, "*", 1))));
+        newClient()
+                .call(
+                        broker.ref().address(),
+                        HeartBeat.of(new HeartBeatBody(
+                                clientId, new TreeSet<>(), new TreeMap<>(Map.of(group, membership)), 0, false)));
+    }
+
+    private AdminClient newClient() {
+        AdminClient client = new AdminClient(config, Clock.system());
+        cleanup.push(client::close);
+        return client;
+    }
+
+    @Override
+    public void close() {
+        cleanup.forEach(Runnable::run);
+    }
+}

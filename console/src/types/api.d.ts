@@ -1,0 +1,123 @@
+/** The responses of the JSON API. Null is unknown. */
+declare namespace Api {
+    type Outcome = { target: string; ok: boolean; detail: string };
+    type Report<T> = T & { failures: Outcome[] };
+    type Change = { outcomes: Outcome[] };
+    type User = { name: string | null; role: "viewer" | "operator" };
+
+    type Stats = {
+        version: string;
+        uptimeSeconds: number;
+        inPerSecond: number | null;
+        outPerSecond: number | null;
+        diskPercent: number | null;
+    };
+    type Replica = {
+        id: number;
+        role: "master" | "slave";
+        address: string;
+        lagBytes: number | null;
+        stats: Stats | null;
+    };
+    type Fence = { topic: string | null; reason: string; by: string; since: string };
+    type Broker = {
+        cluster: string;
+        name: string;
+        writesStopped: boolean | null;
+        fences: Fence[];
+        replicas: Replica[];
+    };
+    type NameServer = { address: string; brokers: number | null };
+    type Cluster = Report<{ cluster: { nameServers: NameServer[]; brokers: Broker[] } }>;
+    type Sample = { timeMillis: number; inPerSecond: number | null; outPerSecond: number | null; lag: number | null };
+    type Finding = { check: string; subject: string; problem: string; remedy: string };
+
+    type TopicSummary = {
+        name: string;
+        readQueues: number;
+        writeQueues: number;
+        permissions: string[];
+        brokers: string[];
+    };
+    type Topics = Report<{ topics: TopicSummary[]; total: number }>;
+    type Placement = {
+        broker: string;
+        readQueues: number;
+        writeQueues: number;
+        permission: string;
+        ordered: boolean;
+        attributes: Record<string, string>;
+        queues: { min: number; max: number }[];
+        groups: string[];
+    };
+    type Topic = Report<{ brokers: Placement[] }>;
+    type RouteBroker = {
+        brokerName: string;
+        leftOut: string | null;
+        queues: { read: number; write: number; stoppedBy: string[]; fences: { reason: string }[]; writable: boolean };
+        members: { id: number; address: string; state: string; silentMillis: number | null }[];
+    };
+    type Explanation = {
+        outcome: { result: string; summary: string };
+        brokers: RouteBroker[];
+        brokersLeftOut: number;
+        left: { brokerName: string; why: string; agoMillis: number }[];
+    };
+    type Route = Report<{ nameServers: { nameServer: string; explanation: Explanation | null }[] }>;
+
+    type GroupSummary = { name: string; members: number; lag: number | null; findings: number; topics: string[] };
+    type Groups = Report<{ groups: GroupSummary[]; total: number }>;
+    type Queue = {
+        topic: string;
+        broker: string;
+        queueId: number;
+        offset: number | null;
+        maxOffset: number;
+        lag: number;
+        ageMillis: number | null;
+        stuck: string | null;
+    };
+    type Member = { clientId: string | null; address: string | null; language: string | null };
+    type Group = {
+        name: string;
+        broadcasting: boolean;
+        lag: number | null;
+        members: Member[];
+        subscriptions: Record<string, string>;
+        queues: Queue[];
+        findings: string[];
+    };
+    type Move = {
+        broker: string;
+        queueId: number;
+        from: number | null;
+        to: number;
+        redelivered: number;
+        skipped: number;
+    };
+
+    type Message = {
+        id: string;
+        offsetId: string;
+        topic: string;
+        broker: string;
+        queueId: number;
+        offset: number;
+        storeTime: string;
+        bornTime: string;
+        bornHost: string;
+        reconsumeTimes: number;
+        properties: Record<string, string>;
+        bodyEncoding: "utf-8" | "base64" | "compressed-base64";
+        body: string;
+        bodyBytes: number;
+        truncated: boolean;
+    };
+    type Messages = Report<{ messages: Message[] }>;
+    type Tail = Messages & { positions: Record<string, number[]>; skipped: number };
+
+    type Blocker = { kind: string; subject: string; count: number; secondsLeft: number | null; detail: string };
+    type DrainStatus = { safeToStop: boolean; blockers: Blocker[]; warnings: string[]; handedOver: number };
+    type Drain = { running: boolean; status: DrainStatus | null; problem: string | null };
+    type DrainPlan = { problems: string[]; warnings: string[] };
+}
