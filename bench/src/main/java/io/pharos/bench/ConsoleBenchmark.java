@@ -1,5 +1,7 @@
 package io.pharos.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
@@ -83,8 +85,11 @@ public final class ConsoleBenchmark implements Callable<Integer> {
             startServer(work, "nameserver", "nameserver --listen " + nameServer);
             List<Process> brokers = new ArrayList<>();
             for (int i = 1; i <= 2; i++) {
-                brokers.add(startServer(work, "broker-" + i, "broker -n " + nameServer + " --listen 127.0.0.1:" + (port + 10 * i)
-                        + " --set brokerIP1=127.0.0.1 --set brokerName=broker-" + i));
+                brokers.add(startServer(
+                        work,
+                        "broker-" + i,
+                        "broker -n " + nameServer + " --listen 127.0.0.1:" + (port + 10 * i)
+                                + " --set brokerIP1=127.0.0.1 --set brokerName=broker-" + i));
             }
             populate(nameServer);
             start(work.resolve("console.log"), "Ctrl-C stops.", List.of("console", "--listen", "0", "-n", nameServer));
@@ -96,7 +101,8 @@ public final class ConsoleBenchmark implements Callable<Integer> {
                 process.destroyForcibly().waitFor();
             }
             try (Stream<Path> files = Files.walk(work)) {
-                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+                files.sorted(Comparator.reverseOrder())
+                        .forEach(file -> file.toFile().delete());
             }
         }
     }
@@ -104,8 +110,11 @@ public final class ConsoleBenchmark implements Callable<Integer> {
     private void measure(String url, List<Process> brokers) throws IOException, InterruptedException {
         System.out.println("| Page | First load, ms | Median, ms | Range, ms |\n|---|---:|---:|---|");
         try (Playwright playwright = Playwright.create()) {
-            Page page = playwright.chromium()
-                    .launch(new BrowserType.LaunchOptions().setExecutablePath(chromium).setArgs(List.of("--disable-gpu")))
+            Page page = playwright
+                    .chromium()
+                    .launch(new BrowserType.LaunchOptions()
+                            .setExecutablePath(chromium)
+                            .setArgs(List.of("--disable-gpu")))
                     .newPage();
             page.addInitScript(RECORD_LOAD);
             page.navigate(url + "/brokers");
@@ -121,8 +130,11 @@ public final class ConsoleBenchmark implements Callable<Integer> {
         Thread.sleep(5000);
         double withConsole = cpuPercent(brokers);
         processes.get(processes.size() - 1).destroyForcibly().waitFor();
-        System.out.printf(Locale.ROOT, "%nCPU of both brokers with no browser open: %.2f%% of a core; without the console: %.2f%%%n",
-                withConsole, cpuPercent(brokers));
+        System.out.printf(
+                Locale.ROOT,
+                "%nCPU of both brokers with no browser open: %.2f%% of a core; without the console: %.2f%%%n",
+                withConsole,
+                cpuPercent(brokers));
     }
 
     private void time(Page page, String url, String list, boolean frozen) throws InterruptedException {
@@ -131,15 +143,24 @@ public final class ConsoleBenchmark implements Callable<Integer> {
         for (int round = 0; round < skipped + rounds; round++) {
             Thread.sleep(PAUSE_MILLIS);
             page.navigate(url + "/" + list);
-            millis.add(((Number) page.waitForFunction("window.loadMillis").jsonValue()).longValue());
+            millis.add(((Number) requireNonNull(
+                            page.waitForFunction("window.loadMillis").jsonValue()))
+                    .longValue());
             String text = page.innerText("main");
             if (text.contains("no data from broker-2") != frozen || text.contains("broker-1,")) {
                 throw new IllegalStateException("the wrong brokers are marked: " + text);
             }
         }
         List<Long> sorted = millis.stream().skip(skipped).sorted().toList();
-        System.out.printf(Locale.ROOT, "| %s%s | %d | %d | %d to %d |%n", list, frozen ? ", one broker frozen" : "",
-                millis.get(0), sorted.get(rounds / 2), sorted.get(0), sorted.get(rounds - 1));
+        System.out.printf(
+                Locale.ROOT,
+                "| %s%s | %d | %d | %d to %d |%n",
+                list,
+                frozen ? ", one broker frozen" : "",
+                millis.get(0),
+                sorted.get(rounds / 2),
+                sorted.get(0),
+                sorted.get(rounds - 1));
     }
 
     private double cpuPercent(List<Process> brokers) throws InterruptedException {
@@ -149,7 +170,10 @@ public final class ConsoleBenchmark implements Callable<Integer> {
     }
 
     private static long cpuNanos(List<Process> brokers) {
-        return brokers.stream().mapToLong(broker -> broker.info().totalCpuDuration().orElseThrow().toNanos()).sum();
+        return brokers.stream()
+                .mapToLong(
+                        broker -> broker.info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
     }
 
     private void populate(String nameServer) throws InterruptedException {
@@ -161,9 +185,12 @@ public final class ConsoleBenchmark implements Callable<Integer> {
             }
             for (BrokerClient broker : discovery.brokers().value()) {
                 broker.putTopics(IntStream.range(0, topics)
-                        .mapToObj(i -> new TopicConfig("topic-" + i, QUEUES, QUEUES, READ_WRITE, 0, false, "SINGLE_TAG", Map.of()))
+                        .mapToObj(i -> new TopicConfig(
+                                "topic-" + i, QUEUES, QUEUES, READ_WRITE, 0, false, "SINGLE_TAG", Map.of()))
                         .toList());
-                broker.putGroups(IntStream.range(0, groups).mapToObj(i -> GroupConfig.of("group-" + i)).toList());
+                broker.putGroups(IntStream.range(0, groups)
+                        .mapToObj(i -> GroupConfig.of("group-" + i))
+                        .toList());
                 client.map(IntStream.range(0, groups * QUEUES).boxed().toList(), i -> {
                     broker.commit("group-" + i / QUEUES, "topic-" + i / QUEUES % topics, i % QUEUES, 0);
                     return i;
@@ -174,14 +201,18 @@ public final class ConsoleBenchmark implements Callable<Integer> {
 
     private Process startServer(Path work, String name, String line) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
-        arguments.addAll(List.of("--set", "metricsPort=-1", "--data", work.resolve(name).toString()));
+        arguments.addAll(
+                List.of("--set", "metricsPort=-1", "--data", work.resolve(name).toString()));
         return start(work.resolve(name + ".log"), "boot success", arguments);
     }
 
     private Process start(Path log, String ready, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(arguments);
         command.add(0, root.resolve("pharos").toString());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         processes.add(process);
         while (!Files.readString(log).contains(ready)) {
             if (!process.isAlive()) {
@@ -193,7 +224,10 @@ public final class ConsoleBenchmark implements Callable<Integer> {
     }
 
     private static void signal(String signal, Process process) throws IOException, InterruptedException {
-        if (new ProcessBuilder("kill", signal, Long.toString(process.pid())).start().waitFor() != 0) {
+        if (new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+                        .start()
+                        .waitFor()
+                != 0) {
             throw new IOException("kill " + signal + " failed");
         }
     }

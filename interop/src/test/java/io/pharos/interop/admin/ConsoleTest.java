@@ -41,7 +41,9 @@ class ConsoleTest {
         try (Lab lab = new Lab(ConsoleTest.class)) {
             NameServer nameServer = lab.nameServer(NameServer.Kind.STOCK);
             BrokerSpec spec = BrokerSpec.master("apache", nameServer.address())
-                    .with("innerClientAuthenticationCredentials", "{\"accessKey\":\"a\",\"secretKey\":\"not-for-viewers\"}");
+                    .with(
+                            "innerClientAuthenticationCredentials",
+                            "{\"accessKey\":\"a\",\"secretKey\":\"not-for-viewers\"}");
             Broker master = lab.broker(spec);
             Broker slave = lab.broker(spec.slave(1));
             master.awaitRegistered(nameServer);
@@ -49,7 +51,8 @@ class ConsoleTest {
             AdminConfig cluster = new AdminConfig(List.of(nameServer.address()), TIMEOUT, null, null);
             InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             try (AdminClient client = Fixtures.client(nameServer);
-                    Console console = Console.bind(new ConsoleConfig(cluster, listen, null, Set.of(), TIMEOUT), Clock.system())) {
+                    Console console =
+                            Console.bind(new ConsoleConfig(cluster, listen, null, Set.of(), TIMEOUT), Clock.system())) {
                 console.start();
                 url = console.url();
                 operate(new Discovery(client).broker("apache"));
@@ -65,17 +68,23 @@ class ConsoleTest {
         call("POST", "/groups/billing/reset", "{\"topic\":\"orders\",\"to\":\"earliest\"}");
 
         await().atMost(TIMEOUT).untilAsserted(() -> {
-            assertThat(call("POST", "/topics/orders/tail", "").findValuesAsText("body")).containsExactly("hello");
-            assertThat(get("/topics/orders/messages?key=k").findValuesAsText("body")).containsExactly("hello");
-            assertThat(get("/groups/billing").at("/group/queues/0/ageMillis").isNumber()).isTrue();
+            assertThat(call("POST", "/topics/orders/tail", "").findValuesAsText("body"))
+                    .containsExactly("hello");
+            assertThat(get("/topics/orders/messages?key=k").findValuesAsText("body"))
+                    .containsExactly("hello");
+            assertThat(get("/groups/billing").at("/group/queues/0/ageMillis").isNumber())
+                    .isTrue();
             JsonNode replicas = get("/cluster").at("/cluster/brokers/0/replicas");
             assertThat(replicas.findValuesAsText("role")).containsExactly("master", "slave");
             assertThat(replicas.at("/1/lagBytes").isNumber()).isTrue();
             assertThat(replicas.at("/0/stats/commitLogOffset").asLong()).isPositive();
         });
-        assertThat(get("/topics/orders/route").at("/nameServers/0/explanation").isNull()).isTrue();
+        assertThat(get("/topics/orders/route").at("/nameServers/0/explanation").isNull())
+                .isTrue();
         assertThat(broker.config().values().toString()).contains("not-for-viewers");
-        assertThat(get("/brokers/apache/config").toString()).contains("brokerName").doesNotContain("not-for-viewers");
+        assertThat(get("/brokers/apache/config").toString())
+                .contains("brokerName")
+                .doesNotContain("not-for-viewers");
     }
 
     private JsonNode get(String path) throws IOException, InterruptedException {
