@@ -79,6 +79,29 @@ public final class GroupAdmin {
                 .map(groups -> groups.stream().map(GroupAdmin::summary).toList());
     }
 
+    /** The sorted names of all groups. Unlike a list, it costs no request for each group. */
+    public Partial<List<String>> names(Scope scope) {
+        return discovery
+                .query(
+                        scope,
+                        broker -> Stream.concat(
+                                        broker.groups().keySet().stream(),
+                                        broker.offsets().entries().keySet().stream()
+                                                .map(GroupTopic::group))
+                                .toList())
+                .map(all -> all.values().stream()
+                        .flatMap(List::stream)
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    /** Lists only these groups. */
+    public Partial<List<Summary>> list(Scope scope, Set<String> names) {
+        return read(scope, names::contains)
+                .map(groups -> groups.stream().map(GroupAdmin::summary).toList());
+    }
+
     public Partial<Group> describe(Scope scope, String group) {
         ResourceNames.checkGroup(group);
         Partial<List<Group>> found = read(scope, group::equals);
