@@ -210,6 +210,10 @@ public final class Retrying {
     private static String undelayed(String properties) {
         Map<String, String> pairs = MessageProperties.parse(properties);
         pairs.put(MessageProperties.DELAY, "-1");
+        // A message that has waited for its timer keeps the properties, which no longer delay it.
+        if (!pairs.containsKey(MessageProperties.TIMER_DUE)) {
+            MessageProperties.TIMERS.forEach(pairs::remove);
+        }
         return MessageProperties.format(pairs);
     }
 }

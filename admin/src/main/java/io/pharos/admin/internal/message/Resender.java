@@ -14,6 +14,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Sends a copy of a stored message with its body, unique key, tag, keys and user properties. */
@@ -106,11 +107,18 @@ public final class Resender {
             }
             if (topic.startsWith(Names.RETRY)
                     && target.read(new ViewMessageById(topic, physicalOffset), QueueCursor::records).stream()
-                            .anyMatch(stored -> stored.topic().startsWith(Names.DEAD_LETTERS))) {
+                            .anyMatch(Copy::isDeadLetter)) {
                 throw AdminException.rejected(
                         target + " stored the copy for " + topic
                                 + " as a dead letter, because the group consumes in order or has no retry queue; stop its orderly consumers and run the command again");
             }
+        }
+
+        /** Apache RocketMQ lets the dead letter of a timed copy wait for its timer. */
+        private static boolean isDeadLetter(MessageRecord stored) {
+            return Objects.requireNonNullElse(
+                            MessageProperties.get(stored.properties(), MessageProperties.REAL_TOPIC), stored.topic())
+                    .startsWith(Names.DEAD_LETTERS);
         }
     }
 }
