@@ -86,6 +86,7 @@ class DeferredMessagesTest {
             first.prepare(Message.of("orders", "unpaid"));
         }
         assertThat(bodies(old)).containsExactly("committed");
+        assertThat(old.runtime().openTransactions()).isEqualTo(2);
         assertThat(metrics())
                 .containsPattern("rocketmq_half_messages\\{.*orders.*} 2")
                 .containsPattern("rocketmq_commit_messages_total\\{.*orders.*} 1")
@@ -133,7 +134,7 @@ class DeferredMessagesTest {
         String handle = cluster.ok("produce orders recalled --delay 47m")
                 .replaceFirst("(?s).*recall handle: ", "")
                 .strip();
-        assertThat(metrics()).containsPattern("rocketmq_timing_messages\\{.*orders.*} 2");
+        await().untilAsserted(() -> assertThat(metrics()).containsPattern("rocketmq_timing_messages\\{.*orders.*} 2"));
 
         assertThat(producer.recall(Objects.requireNonNull(later.recallHandle())))
                 .isEqualTo(later.messageId());

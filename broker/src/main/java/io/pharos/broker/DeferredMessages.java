@@ -17,6 +17,7 @@ import io.pharos.broker.timer.internal.TimerSettings;
 import io.pharos.broker.timer.internal.TimerTable;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.broker.transaction.internal.TransactionChecker;
 import io.pharos.broker.transaction.internal.TransactionChecks;
 import io.pharos.broker.transaction.internal.TransactionHandlers;
 import io.pharos.broker.transaction.internal.TransactionSettings;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
 final class DeferredMessages implements Deferral {
     private static final Logger LOG = LoggerFactory.getLogger(DeferredMessages.class);
     private static final int STOP_TIMEOUT_SECONDS = 10;
+    private static final int CATCH_UP_MILLIS = 500;
 
     /** Includes the copies made for a snapshot: 130,000 open transactions on the default heap. */
     private static final int HEAP_PER_TRANSACTION = 2_048;
@@ -110,9 +112,10 @@ final class DeferredMessages implements Deferral {
                         threads.lookups(),
                         metrics::transactionEnded,
                         clock));
-        transactions.addChecker(TransactionHandlers.checker(config.get(BrokerKeys.BROKER_NAME), clients::nextProducer));
+        TransactionChecker checker =
+                TransactionHandlers.checker(config.get(BrokerKeys.BROKER_NAME), clients::nextProducer);
         checks = new TransactionChecks(
-                openTransactions, transactions, files.state(), files.topics(), this::storeOffset, noise);
+                openTransactions, transactions, checker, files.state(), files.topics(), this::storeOffset, noise);
         // Timers come first, so that a drain never misses a commit that starts a timer.
         files.state().register(pendingTimers);
         files.state().register(openTransactions);
@@ -135,13 +138,28 @@ final class DeferredMessages implements Deferral {
     }
 
     void enter(RequestTable.Builder table, ServicePermission permission, Executor admin) {
-        new TransactionHandlers(transactions, noise).enter(table, admin);
-        new TimerHandlers(timers, () -> (permission.announced() & Permission.WRITE) != 0).enter(table, admin);
+        Executor current = task -> admin.execute(() -> {
+            catchUp();
+            task.run();
+        });
+        new TransactionHandlers(transactions, noise).enter(table, current);
+        new TimerHandlers(timers, () -> (permission.announced() & Permission.WRITE) != 0).enter(table, current);
     }
 
     void show(BrokerMetrics shown, BrokerThreads threads) {
         metrics.register(
                 shown, threads, openTransactions::countByTopic, pendingTimers::countByTopic, this::latenessMillis);
+    }
+
+    /** Lets an operator see the sends that were acknowledged before the request. Waits only briefly. */
+    private void catchUp() {
+        if (files.role().isMaster()) {
+            Boolean unused = files.state()
+                    .applied()
+                    .handle((done, failure) -> true)
+                    .completeOnTimeout(false, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
     }
 
     private long latenessMillis() {
@@ -150,6 +168,7 @@ final class DeferredMessages implements Deferral {
 
     /** Adds runtime statistics to others. Transactions are read first, because a commit may start a timer. */
     Map<String, String> stats(Map<String, String> others) {
+        catchUp();
         Map<String, String> stats = new HashMap<>(others);
         stats.putAll(metrics.rates());
         stats.put("pharosOpenTransactions", Integer.toString(openTransactions.size()));

@@ -113,6 +113,18 @@ class TransactionTest {
     }
 
     @Test
+    void pipelinedDecisionsKeepTheirOrder() throws Exception {
+        for (int i = 0; i < 50; i++) {
+            Half half = prepare("m" + i);
+            CompletableFuture<Command> commit = rig.asking(half.end(COMMIT));
+            assertThat(rig.ask(half.end(ROLLBACK)).code()).isEqualTo(ResponseCode.ILLEGAL_OPERATION);
+            assertThat(commit.get().code()).isZero();
+        }
+        assertThat(rig.bodies(TOPIC)).hasSize(50);
+        assertThat(rig.stat(OPEN)).isZero();
+    }
+
+    @Test
     void onlyItsOwnGroupEndsATransaction() throws Exception {
         Half half = prepare("mine");
         Half plain = new Half("plain", rig.send("plain", "PGROUP=" + GROUP, "REAL_TOPIC=" + TOPIC, "REAL_QID=0"));

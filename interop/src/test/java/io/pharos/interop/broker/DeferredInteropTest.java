@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -186,5 +187,19 @@ class DeferredInteropTest {
                 "committed here",
                 "open here",
                 "last");
+
+        // Pharos now derives its state from Apache RocketMQ's records, as it does on a slave.
+        client.order("send", "T", "still pending", "TIMER_DELAY_SEC=3600");
+        client.order(
+                "recall",
+                "T",
+                client.order("send", "T", "recalled again", "TIMER_DELAY_SEC=3600")
+                        .get(0));
+        apache.child().terminate();
+        pharos.restart();
+        BrokerRuntime runtime = client(pharos.awaitRegistered(server)).runtime();
+        assertThat(runtime.stats().number("timerCongestNum")).isOne();
+        assertThat(runtime.openTransactions()).isZero();
+        assertThat(bodies(pharos, "T")).hasSize(7);
     }
 }

@@ -30,12 +30,16 @@ public final class StateLog implements StateWriter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateLog.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    /** How long records that nobody waits for are collected. */
+    private static final Duration BATCH_DELAY = Duration.ofMillis(4);
+
     private final MessageStore store;
     private final ReplicaLog log;
     private final EventLoop thread = new EventLoop("state");
     private final AppendedRanges ranges = new AppendedRanges();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::offset));
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean batching = new AtomicBoolean();
 
     /** Also the lock that calls to components hold. */
     private final Components components = new Components();
@@ -133,14 +137,22 @@ public final class StateLog implements StateWriter, AutoCloseable {
         return track(() -> store.append(message, wait));
     }
 
-    private CompletableFuture<Appended> track(Supplier<CompletableFuture<Appended>> append) {
+    @Override
+    public CompletableFuture<Appended> appendUnapplied(Message message, boolean wait) {
+        return inRange(() -> store.append(message, wait));
+    }
+
+    private CompletableFuture<Appended> inRange(Supplier<CompletableFuture<Appended>> append) {
         AppendedRanges.Range range = ranges.open(log::end);
-        CompletableFuture<Appended> stored;
         try {
-            stored = append.get();
+            return append.get();
         } finally {
             range.closeAt(log.end());
         }
+    }
+
+    private CompletableFuture<Appended> track(Supplier<CompletableFuture<Appended>> append) {
+        CompletableFuture<Appended> stored = inRange(append);
         CompletableFuture<Appended> result = new CompletableFuture<>();
         var unused = stored.whenComplete((appended, failure) -> {
             if (appended == null) {
@@ -184,8 +196,20 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Runs on every append. */
     private void advanced() {
-        if (applied < log.confirmed() && (hasWaiters || applied < readAllTo || !ranges.isEmpty())) {
+        if (applied >= log.confirmed()) {
+            return;
+        }
+        if (hasWaiters || applied < readAllTo) {
             signal();
+        } else if (!ranges.isEmpty() && !batching.get() && !batching.getAndSet(true)) {
+            try {
+                thread.schedule(BATCH_DELAY, () -> {
+                    batching.set(false);
+                    work();
+                });
+            } catch (RejectedExecutionException closed) {
+                batching.set(false);
+            }
         }
     }
 

@@ -20,6 +20,14 @@ public interface StateWriter {
      */
     CompletableFuture<Appended> append(Message message, boolean wait);
 
+    /**
+     * As {@link #append}, but completes like a plain send, a few milliseconds before the record is applied. Such records
+     * are applied in batches, which saves two thread switches for each.
+     */
+    default CompletableFuture<Appended> appendUnapplied(Message message, boolean wait) {
+        return append(message, wait);
+    }
+
     /** Completes once all records that are in the log now have been applied. */
     CompletableFuture<Void> applied();
 }

@@ -104,7 +104,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
             return;
         }
         try {
-            CompletableFuture<Appended> unused = state.append(message, false);
+            CompletableFuture<Appended> unused = state.appendUnapplied(message, false);
             delivered.accept(message.topic());
         } catch (StoreRefused refused) {
             if (refused.reason() != StoreRefused.Reason.ILLEGAL) {

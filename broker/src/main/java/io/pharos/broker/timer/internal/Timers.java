@@ -27,13 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules and recalls timed messages for all front ends. Thread-safe, and safe to call on an event loop unless a
+ * Schedules and recalls timed messages. Thread-safe, and safe to call on an event loop unless a
  * method says otherwise. Refusals are {@link RequestFailed}, thrown or in the result.
  */
 public final class Timers {
@@ -106,7 +105,7 @@ public final class Timers {
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "timer files cannot be written; check the broker's disk, or send to another broker");
         }
-        return state.append(TimedMessages.park(message, dueMillis), wait);
+        return state.appendUnapplied(TimedMessages.park(message, dueMillis), wait);
     }
 
     /** The record to append through the state log for a message whose timer properties were checked earlier. */
@@ -144,7 +143,7 @@ public final class Timers {
                 || !handle.brokerName().equals(settings.get().brokerName())) {
             throw refused("the handle belongs to another topic or broker");
         }
-        return CompletableFuture.supplyAsync(() -> recall(handle), lookups).thenCompose(Function.identity());
+        return state.applied().handle((done, failure) -> handle).thenComposeAsync(this::recall, lookups);
     }
 
     private CompletionStage<String> recall(RecallHandle handle) {

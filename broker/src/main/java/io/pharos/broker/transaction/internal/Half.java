@@ -2,11 +2,10 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.protocol.message.MessageProperties;
-import io.pharos.protocol.message.MessageRecord;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,14 +25,16 @@ record Half(String id, String group, String topic, Position position, long store
      */
     record Position(long physicalOffset, long queueOffset, long firstQueueOffset, long opOffset) {}
 
-    static Half of(MessageRecord record, Map<String, String> properties, long firstQueueOffset, long opOffset) {
-        long immunity = Parking.number(properties.get(MessageProperties.CHECK_IMMUNITY_SECONDS), -1);
+    static Half of(String properties, Position position, long storeMillis) {
+        long immunity = Parking.number(MessageProperties.get(properties, MessageProperties.CHECK_IMMUNITY_SECONDS), -1);
         return new Half(
-                properties.getOrDefault(MessageProperties.UNIQUE_KEY, Long.toString(record.physicalOffset())),
-                properties.getOrDefault(MessageProperties.PRODUCER_GROUP, ""),
-                properties.getOrDefault(MessageProperties.REAL_TOPIC, ""),
-                new Position(record.physicalOffset(), record.queueOffset(), firstQueueOffset, opOffset),
-                record.storeMillis(),
+                Objects.requireNonNullElseGet(
+                        MessageProperties.get(properties, MessageProperties.UNIQUE_KEY),
+                        () -> Long.toString(position.physicalOffset)),
+                Objects.requireNonNullElse(MessageProperties.get(properties, MessageProperties.PRODUCER_GROUP), ""),
+                Objects.requireNonNullElse(MessageProperties.get(properties, MessageProperties.REAL_TOPIC), ""),
+                position,
+                storeMillis,
                 immunity < 0 ? -1 : TimeUnit.SECONDS.toMillis(Math.min(immunity, MAX_IMMUNITY_SECONDS)));
     }
 

@@ -17,7 +17,7 @@ final class OpenTransaction {
     record Checks(int count, long lastMillis) {}
 
     /** The first decision, and the completion of its record. */
-    record Claim(Decision decision, CompletableFuture<@Nullable Void> applied) {}
+    record Claim(Decision decision, CompletableFuture<@Nullable Void> stored) {}
 
     OpenTransaction(Half half, Checks checks) {
         this.half = half;

@@ -3,7 +3,7 @@ package io.pharos.broker.transaction.internal;
 import io.pharos.protocol.message.MessageRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Sends transaction checks to the producers of one front end. */
+/** Sends transaction checks to producers. */
 @FunctionalInterface
 public interface TransactionChecker {
     /** A live producer of a group; null if there is none. Must not block. */

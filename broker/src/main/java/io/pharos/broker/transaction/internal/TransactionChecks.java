@@ -39,6 +39,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
 
     private final TransactionTable table;
     private final Transactions transactions;
+    private final TransactionChecker checker;
     private final StateWriter state;
     private final Topics topics;
     private final ObjLongConsumer<String> progress;
@@ -54,12 +55,14 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     public TransactionChecks(
             TransactionTable table,
             Transactions transactions,
+            TransactionChecker checker,
             StateWriter state,
             Topics topics,
             ObjLongConsumer<String> progress,
             LogLimiter noise) {
         this.table = table;
         this.transactions = transactions;
+        this.checker = checker;
         this.state = state;
         this.topics = topics;
         this.progress = progress;
@@ -70,11 +73,14 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     @Override
     public synchronized void start() {
         due.clear();
+        table.setMaster(true);
         table.select(open -> true, 0, Integer.MAX_VALUE).forEach(open -> open.claim.set(null));
     }
 
     @Override
-    public void stop() {}
+    public void stop() {
+        table.setMaster(false);
+    }
 
     @Override
     public synchronized long step(long nowMillis) {
@@ -143,7 +149,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             return 0;
         }
         boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, settings, nowMillis);
-        TransactionChecker.Producer producer = isExhausted ? null : transactions.producerFor(open.half);
+        TransactionChecker.Producer producer = isExhausted ? null : checker.find(open.half.group(), open.half.topic());
         if (!isExhausted && producer == null) {
             return 0;
         }
@@ -159,18 +165,16 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
 
     private void discard(OpenTransaction open) {
         TopicConfig unusedTopic = topics.createForRetry(HalfMessages.DISCARD_TOPIC, 1);
-        CompletionStage<?> unused = transactions
-                .decideNow(open, Decision.DISCARD)
-                .thenRun(() -> {
-                    if (noise.allows()) {
-                        LOG.warn(
-                                "undecided transaction moved to {} id=[{}] topic=[{}] group=[{}] checks=[{}]",
-                                HalfMessages.DISCARD_TOPIC,
-                                Quoted.bounded(open.half.id()),
-                                Quoted.bounded(open.half.topic()),
-                                Quoted.bounded(open.half.group()),
-                                open.checks.count());
-                    }
-                });
+        CompletionStage<?> unused = transactions.decide(open, Decision.DISCARD).thenRun(() -> {
+            if (noise.allows()) {
+                LOG.warn(
+                        "undecided transaction moved to {} id=[{}] topic=[{}] group=[{}] checks=[{}]",
+                        HalfMessages.DISCARD_TOPIC,
+                        Quoted.bounded(open.half.id()),
+                        Quoted.bounded(open.half.topic()),
+                        Quoted.bounded(open.half.group()),
+                        open.checks.count());
+            }
+        });
     }
 }

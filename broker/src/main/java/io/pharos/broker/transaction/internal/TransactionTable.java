@@ -2,9 +2,11 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -45,12 +47,16 @@ public final class TransactionTable implements StateComponent {
     /** Queue offsets of ended transactions that no op record lists yet. Only Apache RocketMQ needs those records. */
     private final NavigableSet<Long> unreported = new TreeSet<>();
 
+    /** By physical offset, the half messages that this master has stored and not applied yet. Not stored. */
+    private final Map<Long, OpenTransaction> announced = new HashMap<>();
+
     /** Answers repeated requests. Not stored. */
     private final Map<String, Ended> recent = new LinkedHashMap<>();
 
+    private boolean isMaster;
     private long halfEnd;
     private long opEnd;
-    private volatile int size;
+    private int size;
 
     /** A recently ended transaction. */
     record Ended(Half half, Decision decision) {}
@@ -95,19 +101,45 @@ public final class TransactionTable implements StateComponent {
         return endBy(record, isCommit ? Decision.COMMIT : Decision.DISCARD);
     }
 
+    /** Lets a producer end a transaction whose half message is stored but not applied yet. */
+    synchronized void announce(Message half, Appended appended) {
+        long offset = appended.queueOffset();
+        if (isMaster && offset >= halfEnd) {
+            Half.Position position = new Half.Position(appended.physicalOffset(0), offset, offset, opEnd);
+            announced.put(
+                    position.physicalOffset(),
+                    new OpenTransaction(
+                            Half.of(half.properties(), position, appended.storeMillis()),
+                            new OpenTransaction.Checks(0, appended.storeMillis())));
+        }
+    }
+
+    /** Announced half messages end with the mastership, because their records may be truncated. */
+    synchronized void setMaster(boolean master) {
+        isMaster = master;
+        announced.clear();
+    }
+
     private void open(MessageRecord record) {
-        Map<String, String> properties = MessageProperties.parse(record.properties());
-        int checks = (int) Parking.number(properties.get(MessageProperties.CHECK_TIMES), 0);
-        long first = Parking.number(properties.get(HalfMessages.FIRST_OFFSET), record.queueOffset());
-        OpenTransaction earlier = byId.get(properties.get(MessageProperties.UNIQUE_KEY));
+        halfEnd = record.queueOffset() + 1;
+        OpenTransaction known = announced.remove(record.physicalOffset());
+        if (known != null) {
+            add(known);
+            return;
+        }
+        String properties = record.properties();
+        int checks = (int) Parking.number(MessageProperties.get(properties, MessageProperties.CHECK_TIMES), 0);
+        long first = Parking.number(MessageProperties.get(properties, HalfMessages.FIRST_OFFSET), record.queueOffset());
+        OpenTransaction earlier = byId.get(MessageProperties.get(properties, MessageProperties.UNIQUE_KEY));
         // Apache RocketMQ appends a half message again for each check.
         if (earlier != null && (checks > 0 || first != record.queueOffset())) {
             first = earlier.half.position().firstQueueOffset();
             remove(earlier);
         }
-        halfEnd = record.queueOffset() + 1;
+        Half.Position position = new Half.Position(record.physicalOffset(), record.queueOffset(), first, opEnd);
         add(new OpenTransaction(
-                Half.of(record, properties, first, opEnd), new OpenTransaction.Checks(checks, record.storeMillis())));
+                Half.of(properties, position, record.storeMillis()),
+                new OpenTransaction.Checks(checks, record.storeMillis())));
     }
 
     private boolean endBy(MessageRecord record, Decision decision) {
@@ -188,7 +220,7 @@ public final class TransactionTable implements StateComponent {
 
     /** The transaction of a half message, or of its latest copy. */
     synchronized @Nullable OpenTransaction find(long physicalOffset, @Nullable String id) {
-        OpenTransaction open = byPhysicalOffset.get(physicalOffset);
+        OpenTransaction open = byPhysicalOffset.getOrDefault(physicalOffset, announced.get(physicalOffset));
         if (open != null) {
             return open;
         }
@@ -242,8 +274,8 @@ public final class TransactionTable implements StateComponent {
     }
 
     /** The number of open transactions. */
-    public int size() {
-        return size;
+    public synchronized int size() {
+        return size + announced.size();
     }
 
     /** The number of open transactions by real topic. */
@@ -285,6 +317,7 @@ public final class TransactionTable implements StateComponent {
         List.copyOf(byQueueOffset.values()).forEach(this::remove);
         unreported.clear();
         recent.clear();
+        announced.clear();
         if (snapshot == null) {
             opEnd = 0;
             history.replay(record -> observe(record, record.topic()));

@@ -21,10 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -33,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and ends transactions for all front ends. The first decision holds. Thread-safe, and safe to call on an event
+ * Opens and ends transactions. The first decision holds. Thread-safe, and safe to call on an event
  * loop. Refusals are {@link RequestFailed}, thrown or in the result.
  */
 public final class Transactions {
@@ -45,7 +44,6 @@ public final class Transactions {
     private final MessageStore store;
     private final StateWriter state;
     private final Context context;
-    private final List<TransactionChecker> checkers = new CopyOnWriteArrayList<>();
 
     /** Receives the decisions that this broker has made. */
     @FunctionalInterface
@@ -74,21 +72,6 @@ public final class Transactions {
         this.context = context;
     }
 
-    /** Adds the producers of a front end to those that receive checks. */
-    public void addChecker(TransactionChecker checker) {
-        checkers.add(checker);
-    }
-
-    TransactionChecker.@Nullable Producer producerFor(Half half) {
-        for (TransactionChecker checker : checkers) {
-            TransactionChecker.Producer producer = checker.find(half.group(), half.topic());
-            if (producer != null) {
-                return producer;
-            }
-        }
-        return null;
-    }
-
     TransactionSettings settings() {
         return context.settings.get();
     }
@@ -107,10 +90,15 @@ public final class Transactions {
                     "the broker has its limit of " + settings.maxOpen()
                             + " open transactions; end some (see 'pharos transaction list'), or give it more PHAROS_HEAP");
         }
-        return state.append(HalfMessages.half(message, producerGroup), wait);
+        Message half = HalfMessages.half(message, producerGroup);
+        return state.appendUnapplied(half, wait).whenComplete((appended, failure) -> {
+            if (appended != null) {
+                table.announce(half, appended);
+            }
+        });
     }
 
-    /** Ends the transaction that a remoting producer names by its offsets. */
+    /** Ends the transaction that a producer names by its offsets. */
     public CompletionStage<@Nullable Void> end(EndTransaction request) {
         StoreAnswers.checkMaster(store);
         if (request.decision() == 0) {
@@ -130,30 +118,11 @@ public final class Transactions {
         return decide(open, decision);
     }
 
-    /** Ends the transaction that a producer names by its topic and id. Code 22 means that it is not open. */
-    public CompletionStage<@Nullable Void> end(String topic, String id, Decision decision, boolean fromCheck) {
-        return end(id, decision, half -> {
-            if (!half.topic().equals(topic)) {
-                throw new RequestFailed(
-                        ResponseCode.NO_PERMISSION, "transaction " + Quoted.bounded(id) + " belongs to another topic");
-            }
-            checkImmunity(half, fromCheck);
-        });
-    }
-
     /** Ends a transaction for an operator. Code 22 means that it is not open. */
     public CompletionStage<@Nullable Void> resolve(String id, Decision decision) {
-        return end(id, decision, half -> {});
-    }
-
-    private CompletionStage<@Nullable Void> end(String id, Decision decision, Consumer<Half> check) {
         StoreAnswers.checkMaster(store);
         OpenTransaction open = table.find(id);
-        if (open == null) {
-            return repeated(id, decision, ResponseCode.QUERY_NOT_FOUND, check);
-        }
-        check.accept(open.half);
-        return decide(open, decision);
+        return open == null ? repeated(id, decision, ResponseCode.QUERY_NOT_FOUND, half -> {}) : decide(open, decision);
     }
 
     private static void checkOwner(Half half, EndTransaction request) {
@@ -198,55 +167,72 @@ public final class Transactions {
         }
     }
 
-    private CompletionStage<@Nullable Void> decide(OpenTransaction open, Decision decision) {
-        return decision == Decision.ROLLBACK || store.isInMemory(open.half.physicalOffset())
-                ? decideNow(open, decision)
-                : CompletableFuture.supplyAsync(() -> decideNow(open, decision), context.lookups)
-                        .thenCompose(Function.identity());
-    }
-
-    /** Appends the decision record, unless another request was first. May read from the disk. */
-    CompletionStage<@Nullable Void> decideNow(OpenTransaction open, Decision decision) {
+    /** Appends the decision record, unless another request was first. */
+    CompletionStage<@Nullable Void> decide(OpenTransaction open, Decision decision) {
+        if (open.half.physicalOffset() >= store.readableTo()) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE, "the half message is not confirmed yet; repeat the decision");
+        }
         OpenTransaction.Claim mine = new OpenTransaction.Claim(decision, new CompletableFuture<>());
         OpenTransaction.Claim first = open.claim.compareAndExchange(null, mine);
         if (first != null) {
             checkSame(open.half.id(), first.decision(), decision);
-            return first.applied();
+            return first.stored();
         }
-        try {
-            Message record = recordFor(open, decision);
-            // If the append fails later, the claim stays, because the record may still be applied.
-            CompletableFuture<?> unused = state.append(
-                            record == null ? op(List.of(open.half.queueOffset())) : record, true)
-                    .whenComplete((appended, failure) -> finish(open.half, mine, record == null, failure));
-        } catch (RuntimeException failure) {
-            open.claim.set(null);
-            mine.applied()
-                    .completeExceptionally(
-                            failure instanceof StoreRefused refused ? StoreAnswers.of(refused) : failure);
+        if (decision == Decision.ROLLBACK || store.isInMemory(open.half.physicalOffset())) {
+            append(open, mine);
+        } else {
+            try {
+                context.lookups.execute(() -> append(open, mine));
+            } catch (RejectedExecutionException busy) {
+                release(open, mine, busy);
+            }
         }
-        return mine.applied();
+        return mine.stored();
     }
 
-    private void finish(Half half, OpenTransaction.Claim claim, boolean dropped, @Nullable Throwable failure) {
-        if (failure != null) {
-            claim.applied()
-                    .completeExceptionally(new RequestFailed(
-                            ResponseCode.SERVICE_NOT_AVAILABLE,
-                            "the decision was not confirmed: " + failure.getMessage() + "; repeat it"));
-        } else if (dropped && claim.decision() != Decision.ROLLBACK) {
+    private void append(OpenTransaction open, OpenTransaction.Claim claim) {
+        try {
+            Message record = recordFor(open, claim.decision());
+            // If the append fails later, the claim stays, because the record may still be applied.
+            CompletableFuture<?> unused = state.appendUnapplied(
+                            record == null ? op(List.of(open.half.queueOffset())) : record, true)
+                    .whenComplete((appended, failure) -> finish(open.half, claim, record == null, appended));
+        } catch (RuntimeException failure) {
+            release(open, claim, failure instanceof StoreRefused refused ? StoreAnswers.of(refused) : failure);
+        }
+    }
+
+    private static void release(OpenTransaction open, OpenTransaction.Claim claim, RuntimeException failure) {
+        open.claim.set(null);
+        claim.stored().completeExceptionally(failure);
+    }
+
+    private void finish(Half half, OpenTransaction.Claim claim, boolean dropped, @Nullable Appended appended) {
+        if (dropped && claim.decision() != Decision.ROLLBACK) {
             String reason = "its half message is corrupt or expired, or its topic was deleted";
             LOG.error(
                     "transaction rolled back id=[{}] topic=[{}] reason=[{}]",
                     Quoted.bounded(half.id()),
                     Quoted.bounded(half.topic()),
                     reason);
-            claim.applied()
+            claim.stored()
                     .completeExceptionally(
                             new RequestFailed(ResponseCode.SYSTEM_ERROR, "the transaction was rolled back: " + reason));
-        } else {
+            return;
+        }
+        if (appended != null) {
             context.listener.ended(half.topic(), claim.decision(), context.clock.wallMillis() - half.storeMillis());
-            claim.applied().complete(null);
+        }
+        int code = appended == null ? ResponseCode.SERVICE_NOT_AVAILABLE : StoreAnswers.codeOf(appended);
+        if (code == ResponseCode.SUCCESS) {
+            claim.stored().complete(null);
+        } else {
+            claim.stored()
+                    .completeExceptionally(
+                            new RequestFailed(
+                                    code,
+                                    "the decision was not flushed or replicated in time; if it is lost, the broker checks the transaction again"));
         }
     }
 
