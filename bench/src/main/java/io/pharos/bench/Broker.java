@@ -25,7 +25,13 @@ final class Broker implements AutoCloseable {
 
     /** Starts one with an empty store, that of the original's defaults but for what is said here. */
     static Broker start(Server.Kind kind, Server.Launcher launcher, boolean syncFlush) throws IOException {
-        Map<String, String> settings = new HashMap<>();
+        return start(kind, launcher, syncFlush, Map.of());
+    }
+
+    /** The same with further settings. */
+    static Broker start(Server.Kind kind, Server.Launcher launcher, boolean syncFlush, Map<String, String> more)
+            throws IOException {
+        Map<String, String> settings = new HashMap<>(more);
         Server.Plan plan = Server.Plan.fresh(Server.Role.BROKER, settings);
         Path store = plan.home().resolve("store");
         settings.put("storePathRootDir", store.toString());
