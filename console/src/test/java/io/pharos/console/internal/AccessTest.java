@@ -122,14 +122,9 @@ class AccessTest {
                         .orElseThrow())
                 .contains("default-src 'none'", "frame-ancestors 'none'")
                 .doesNotContain("unsafe");
-        assertThat(client.send("GET", "/assets/index.html", "").statusCode()).isEqualTo(404);
-        String tag = client.send("GET", "/assets/lib/preact.js", "")
-                .headers()
-                .firstValue("ETag")
-                .orElseThrow();
-        assertThat(client.send("GET", "/assets/lib/preact.js", "", "If-None-Match", tag)
-                        .statusCode())
-                .isEqualTo(304);
+        assertThat(client.send("GET", "/assets/1/index.html", "").statusCode()).isEqualTo(404);
+        assertThat(client.send("GET", "/assets/1/lib/preact.js", "").statusCode())
+                .isEqualTo(200);
     }
 
     @Test

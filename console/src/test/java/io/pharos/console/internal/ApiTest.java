@@ -17,6 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,7 +190,7 @@ class ApiTest {
     }
 
     @Test
-    void undoEndsARunningDrainForGood(@TempDir Path directory) throws Exception {
+    void runningDrainCanBeReplacedAndUndone(@TempDir Path directory) throws Exception {
         try (TestCluster own = new TestCluster(directory)) {
             BrokerClient draining = own.startBroker("broker-a", Map.of());
             own.createTopic("unread", 1);
@@ -199,12 +200,34 @@ class ApiTest {
             client.expect(200, "POST", path, "{'force':true}");
             await().atMost(TestCluster.TIMEOUT)
                     .until(() -> client.get(path).findValuesAsText("kind").contains("unconsumed"));
-            client.expect(409, "POST", path, "{'force':true}");
+            client.expect(200, "POST", path, "{'force':true,'ignoreTopics':['unread']}");
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> client.get(path).at("/status/safeToStop").asBoolean());
+            client.expect(200, "POST", path, "{'force':true}");
 
             client.expect(200, "DELETE", path, "");
 
             await().atMost(TestCluster.TIMEOUT).until(() -> !new Discovery(own.admin).isWriteStopped(draining));
             assertThat(client.get(path)).hasToString("{\"running\":false,\"status\":null,\"problem\":null}");
+        }
+    }
+
+    /** The broker reports a stuck queue after 30 s at the earliest. */
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void stuckQueueHasItsReason(@TempDir Path directory) throws Exception {
+        try (TestCluster own = new TestCluster(directory)) {
+            BrokerClient strict = own.startBroker("broker-a", Map.of("stuckQueueSeconds", "30"));
+            own.createTopic("orders", 1);
+            TestCluster.send(strict, "orders", "waiting");
+            own.join(strict, "billing", "idle@1", "orders");
+            ApiClient client = new ApiClient(own.startConsole());
+
+            await().atMost(Duration.ofSeconds(100))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(
+                            () -> assertThat(client.get("/groups/billing").findValuesAsText("stuck"))
+                                    .anyMatch(reason -> reason.startsWith("not pulled for")));
         }
     }
 

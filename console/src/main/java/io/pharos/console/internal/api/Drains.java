@@ -66,10 +66,9 @@ final class Drains implements AutoCloseable {
                 .build();
     }
 
+    /** Replaces a running drain of the broker, so that its options can change while writes stay stopped. */
     synchronized void start(BrokerClient broker, Drain drain, Duration deadline) {
-        if (running.containsKey(broker.name())) {
-            throw new ApiException(409, null, broker.name() + " is already being drained");
-        }
+        cancel(broker);
         if (running.size() >= MAX_RUNNING) {
             throw new ApiException(409, null, MAX_RUNNING + " drains are running; wait until one has ended");
         }
@@ -98,6 +97,12 @@ final class Drains implements AutoCloseable {
 
     /** Waits for a running drain to end, or it would stop the writes again. */
     synchronized List<Outcome> undo(BrokerClient broker) {
+        cancel(broker);
+        observers.invalidate(broker.ref());
+        return new StopWrite(broker).resume();
+    }
+
+    private void cancel(BrokerClient broker) {
         Job job = running.get(broker.name());
         if (job != null) {
             job.cancelled = true;
@@ -107,11 +112,9 @@ final class Drains implements AutoCloseable {
                 throw AdminException.interrupted();
             }
             if (job.thread.isAlive()) {
-                throw new ApiException(409, null, "the drain is still finishing its last step; undo it again");
+                throw new ApiException(409, null, "the drain is still finishing its last step; try again");
             }
         }
-        observers.invalidate(broker.ref());
-        return new StopWrite(broker).resume();
     }
 
     private Observer observer(Drain drain, @Nullable String problem) {

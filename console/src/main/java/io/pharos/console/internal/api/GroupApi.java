@@ -13,6 +13,7 @@ import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The routes under {@code /api/groups}, except those for dead letters. */
 final class GroupApi {
@@ -44,13 +45,16 @@ final class GroupApi {
 
     private Object list(Input input) {
         boolean all = input.allow("q", "all", "offset", "limit").flag("all");
-        Partial<List<GroupAdmin.Summary>> groups = snapshots
-                .groups
-                .get()
-                .map(summaries -> summaries.stream()
-                        .filter(group -> all || !ResourceNames.isSystemGroup(group.name()))
-                        .toList());
-        return Listing.page(input, "groups", groups, GroupAdmin.Summary::name);
+        Partial<List<String>> names = snapshots.groupNames.get();
+        Listing<String> listing = Listing.of(
+                input,
+                names.value().stream()
+                        .filter(name -> all || !ResourceNames.isSystemGroup(name))
+                        .toList(),
+                name -> name);
+        // Members and lag cost requests for each group, so only those of this page are read.
+        return listing.report(
+                "groups", snapshots.groups(Set.copyOf(listing.page())).plus(names.failures()));
     }
 
     private Object describe(Input input) {

@@ -1,6 +1,5 @@
 package io.pharos.console.internal.api;
 
-import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -66,13 +65,12 @@ final class OverviewApi {
 
     private @Nullable Long lag() {
         try {
-            Partial<List<GroupAdmin.Summary>> groups = snapshots.groups.get();
+            Partial<List<GroupAdmin.Summary>> groups = snapshots.userGroups.get();
             if (!groups.failures().isEmpty()) {
                 return null;
             }
             // Broadcasting groups have no lag on the brokers.
             return groups.value().stream()
-                    .filter(group -> !ResourceNames.isSystemGroup(group.name()))
                     .mapToLong(group -> group.lag() == null ? 0 : group.lag())
                     .sum();
         } catch (AdminException noNameServer) {

@@ -1,5 +1,7 @@
 package io.pharos.console.internal.api;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.doctor.Doctor;
@@ -10,32 +12,51 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The reads that cover the whole cluster. */
 final class Snapshots {
     static final Duration MAX_AGE = Duration.ofSeconds(2);
-    private static final Duration DOCTOR_MAX_AGE = Duration.ofSeconds(5);
+
+    /** For the reads that query every group. */
+    private static final Duration SLOW_MAX_AGE = Duration.ofSeconds(5);
+
+    private static final int MAX_GROUP_PAGES = 16;
 
     final Snapshot<Partial<Topology>> topology;
     final Snapshot<Partial<List<TopicAdmin.Summary>>> userTopics;
     final Snapshot<Partial<List<TopicAdmin.Summary>>> allTopics;
-
-    /** Includes system groups. */
-    final Snapshot<Partial<List<GroupAdmin.Summary>>> groups;
-
+    final Snapshot<Partial<List<String>>> groupNames;
+    final Snapshot<Partial<List<GroupAdmin.Summary>>> userGroups;
     final Snapshot<List<Finding>> findings;
 
+    private final AdminClient client;
+    private final Cache<Set<String>, Snapshot<Partial<List<GroupAdmin.Summary>>>> groupPages =
+            Caffeine.newBuilder().maximumSize(MAX_GROUP_PAGES).build();
+
     Snapshots(AdminClient client) {
+        this.client = client;
         topology = new Snapshot<>(client.clock(), MAX_AGE, () -> Topology.read(client));
         userTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, false));
         allTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, true));
-        groups = new Snapshot<>(client.clock(), MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, true));
-        findings = new Snapshot<>(client.clock(), DOCTOR_MAX_AGE, () -> new Doctor(client).examine());
+        groupNames = new Snapshot<>(client.clock(), MAX_AGE, () -> new GroupAdmin(client).names(Scope.ALL));
+        userGroups = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, false));
+        findings = new Snapshot<>(client.clock(), SLOW_MAX_AGE, () -> new Doctor(client).examine());
+    }
+
+    Partial<List<GroupAdmin.Summary>> groups(Set<String> names) {
+        return groupPages
+                .get(
+                        names,
+                        absent -> new Snapshot<>(
+                                client.clock(), MAX_AGE, () -> new GroupAdmin(client).list(Scope.ALL, names)))
+                .get();
     }
 
     void invalidate() {
-        Stream.<Snapshot<?>>of(topology, userTopics, allTopics, groups, findings)
+        Stream.<Snapshot<?>>of(topology, userTopics, allTopics, groupNames, userGroups, findings)
                 .forEach(Snapshot::invalidate);
+        groupPages.invalidateAll();
     }
 }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.RouteExplainer;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
@@ -49,11 +50,10 @@ final class TopicApi {
 
     private Object list(Input input) {
         input.allow("q", "all", "offset", "limit");
-        return Listing.page(
-                input,
-                "topics",
-                (input.flag("all") ? snapshots.allTopics : snapshots.userTopics).get(),
-                TopicAdmin.Summary::name);
+        Partial<List<TopicAdmin.Summary>> found =
+                (input.flag("all") ? snapshots.allTopics : snapshots.userTopics).get();
+        Listing<TopicAdmin.Summary> listing = Listing.of(input, found.value(), TopicAdmin.Summary::name);
+        return listing.report("topics", new Partial<>(listing.page(), found.failures()));
     }
 
     private List<Outcome> create(Input input) {

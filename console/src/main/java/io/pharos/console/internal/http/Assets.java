@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +27,13 @@ public final class Assets {
     private static final Map<String, String> TYPES =
             Map.of("js", "text/javascript; charset=utf-8", "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
 
-    private final byte[] index = read(ROOT + "index.html").orElseThrow();
+    /** Each start has its own asset URLs, so browsers can cache them. Browsers normalize line ends before hashing. */
+    private final String index = new String(read(ROOT + "index.html").orElseThrow(), UTF_8)
+            .replace(
+                    "/assets/",
+                    "/assets/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/")
+            .replace("\r\n", "\n");
+
     private final Map<String, String> libraries = Map.of(
             "lib/preact.js", webJar("preact") + "dist/preact.module.js",
             "lib/preact-hooks.js", webJar("preact") + "hooks/dist/hooks.module.js",
@@ -35,14 +42,13 @@ public final class Assets {
 
     /** The Content-Security-Policy source that allows the page's import map. */
     public String importMapHash() {
-        // Browsers normalize line ends before they hash a script.
-        Matcher script = IMPORT_MAP.matcher(new String(index, UTF_8).replace("\r\n", "\n"));
+        Matcher script = IMPORT_MAP.matcher(index);
         return "sha256-"
                 + hash(script.results().findFirst().orElseThrow().group(1).getBytes(UTF_8));
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/assets/<file>", this::file);
+        routes.get("/assets/{version}/<file>", this::file);
         routes.get("/", this::page);
         for (String section : List.of("topics", "groups", "messages", "brokers")) {
             routes.get("/" + section, this::page);
@@ -51,7 +57,7 @@ public final class Assets {
     }
 
     private void page(Context context) {
-        context.contentType("text/html; charset=utf-8").result(index);
+        context.contentType("text/html; charset=utf-8").result(index.getBytes(UTF_8));
     }
 
     private void file(Context context) {
@@ -59,9 +65,7 @@ public final class Assets {
         Matcher parts = FILE.matcher(name);
         byte[] content = (parts.matches() ? read(libraries.getOrDefault(name, ROOT + name)) : Optional.<byte[]>empty())
                 .orElseThrow(() -> new ApiException(404, null, "no such file"));
-        // Javalin responds with 304 if the request has this ETag.
-        context.header("Cache-Control", "no-cache")
-                .header("ETag", '"' + hash(content) + '"')
+        context.header("Cache-Control", "private, max-age=86400, immutable")
                 .contentType(TYPES.getOrDefault(parts.group(1), ""))
                 .result(content);
     }

@@ -30,6 +30,7 @@ export const chinese = {
     "Check the topic and the search. Expired messages cannot be found.": "请检查主题和查询条件。已过期的消息无法查到。",
     "Checked addresses, name servers, stop-writes, disks, client IDs and subscriptions.":
         "已检查地址、NameServer、停写、磁盘、客户端 ID 和订阅关系。",
+    "Change options": "更改选项",
     "Choose a topic": "请选择主题",
     "Client ID": "客户端 ID",
     "Clients get a route": "客户端可获得路由",

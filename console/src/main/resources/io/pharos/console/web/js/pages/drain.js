@@ -162,7 +162,7 @@ export function Drain({ broker }) {
             status?.warnings.map((warning) => banner("info", warning)),
             card(
                 el("span.row", running && el("span.dot.warn.pulse"), running ? t("Draining") : t("Drain")),
-                [undoAction(broker), !running && !status?.safeToStop && start(t("Continue drain"))],
+                [undoAction(broker), !status?.safeToStop && start(running ? t("Change options") : t("Continue drain"))],
                 status ? progress(status) : loading(),
             ),
         ];

@@ -7,6 +7,7 @@ import { isDark, language } from "../preferences.js";
 
 const HEIGHT = 170;
 const MIN_SECONDS = 60;
+const TICK_SECONDS = [5, 10, 15, 30, 60, 120, 300, 600];
 
 /** Samples are taken only while a browser is open. A longer interval is drawn as a gap. */
 const MAX_GAP_MILLIS = 15_000;
@@ -44,14 +45,21 @@ function options(host, series) {
     return {
         width: host.clientWidth,
         height: HEIGHT,
-        padding: [8, 8, 0, 0],
+        padding: [8, 26, 0, 0],
         cursor: { y: false, drag: { x: false, y: false } },
         scales: {
             x: { range: (_, min, max) => [Math.min(min, max - MIN_SECONDS), max] },
             y: { range: (_, _min, max) => [0, Math.max(4, (max ?? 0) * 1.15)] },
         },
         axes: [
-            { ...axis, size: 28, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map(clock) },
+            {
+                ...axis,
+                size: 28,
+                space: 70,
+                incrs: TICK_SECONDS,
+                grid: { show: false },
+                values: (_, ticks) => ticks.map(clock),
+            },
             {
                 ...axis,
                 size: 46,

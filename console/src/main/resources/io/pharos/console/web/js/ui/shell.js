@@ -66,7 +66,8 @@ function shortcutList() {
 const setting = (name, label, onClick) =>
     el("button.nav-item", { type: "button", title: label, onClick }, icon(name), el("span", label));
 
-export const brand = () => el("div.brand", el("img", { src: "/assets/logo.svg", alt: "" }), el("span", "Pharos"));
+export const brand = () =>
+    el("div.brand", el("img", { src: new URL("../../logo.svg", import.meta.url).href, alt: "" }), el("span", "Pharos"));
 
 export const preferenceButtons = () => [
     language() === "en"
