@@ -143,9 +143,8 @@ public final class ConsoleBenchmark implements Callable<Integer> {
         for (int round = 0; round < skipped + rounds; round++) {
             Thread.sleep(PAUSE_MILLIS);
             page.navigate(url + "/" + list);
-            millis.add(((Number) requireNonNull(
-                            page.waitForFunction("window.loadMillis").jsonValue()))
-                    .longValue());
+            page.waitForSelector("tbody tr");
+            millis.add(((Number) requireNonNull(page.evaluate("window.loadMillis"))).longValue());
             String text = page.innerText("main");
             if (text.contains("no data from broker-2") != frozen || text.contains("broker-1,")) {
                 throw new IllegalStateException("the wrong brokers are marked: " + text);

@@ -43,7 +43,10 @@ class ConsoleTest {
             BrokerSpec spec = BrokerSpec.master("apache", nameServer.address())
                     .with(
                             "innerClientAuthenticationCredentials",
-                            "{\"accessKey\":\"a\",\"secretKey\":\"not-for-viewers\"}");
+                            "{\"accessKey\":\"a\",\"secretKey\":\"not-for-viewers\"}")
+                    .with(
+                            "authenticationMetadataProvider",
+                            "org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider");
             Broker master = lab.broker(spec);
             Broker slave = lab.broker(spec.slave(1));
             master.awaitRegistered(nameServer);
