@@ -18,6 +18,7 @@
     <module>remoting</module>
     <module>store</module>
     <module>server</module>
+    <module>controller</module>
     <module>nameserver</module>
     <module>broker</module>
     <module>client</module>
@@ -72,6 +73,7 @@
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
     <zstd.version>1.5.7-28</zstd.version>
   </properties>
@@ -127,6 +129,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-controller</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

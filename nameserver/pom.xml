@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-controller</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-remoting</artifactId>
     </dependency>
     <dependency>

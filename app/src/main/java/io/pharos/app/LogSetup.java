@@ -31,6 +31,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         // The console's HTTP server would announce each step of its start.
         context.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
         context.getLogger("io.javalin").setLevel(Level.WARN);
+        // Ratis would log its settings, and each retry to a controller that is down.
+        context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
         encoder.setLayout(layout(context));

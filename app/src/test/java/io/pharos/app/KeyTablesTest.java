@@ -3,6 +3,8 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.controller.internal.ControllerKeys;
 import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.KeyCatalog;
@@ -26,6 +28,12 @@ class KeyTablesTest {
     void serverSpecificKeysAreDocumented() throws IOException {
         assertThat(documented("Name server keys")).containsExactlyElementsOf(rows(own(NameServerKeys.class)));
         assertThat(documented("Broker keys")).containsExactlyElementsOf(rows(own(BrokerKeys.class)));
+    }
+
+    @Test
+    void replicationAndControllerKeysAreDocumented() throws IOException {
+        assertThat(documented("Replication keys")).containsExactlyElementsOf(rows(ReplicationKeys.ALL));
+        assertThat(documented("Controller keys")).containsExactlyElementsOf(rows(ControllerKeys.ALL));
     }
 
     private static List<ConfigKey<?>> own(Class<?> declaring) {

@@ -70,6 +70,7 @@ public final class Broker implements AutoCloseable {
     private final ClientSetup clients;
     private final MembersFile members;
     private final NameServers nameServers;
+    private final Replication replication;
     private final RemotingServer server;
 
     /** {@link #server}, for what may happen while it starts. */
@@ -115,22 +116,11 @@ public final class Broker implements AutoCloseable {
         nameServers.configure(config);
         pop = new PopSetup(config, files, messaging, threads, noise);
         frontEnds = new FrontEnds(() -> this.config, files, threads, access, clients.clients(), nameServers, listening);
-        RequestTable.Builder table = requestTable(settings, statistics, access, noise);
-        files.recover();
-        files.state().lead();
-        files.becomeMaster();
-        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
-        // Before the first request: an update that is answered has its effect.
-        settings.onChange(live -> reconfigure(this.config.updated(settings.current())));
-        settings.onChange(this::changed);
+        replication = new Replication(() -> this.config, files, nameServers, access, threads);
         try {
-            server = RemotingServer.builder(RemotingSetup.of(config), table.build(), clock, threads.timer())
-                    .name("broker")
-                    .secondPort(config.whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
-                    .listener((connection, cause) -> clients.clients().closed(connection))
-                    .observer(threads.metrics().and(statistics.sendTimes()))
-                    .start();
+            server = listen(requestTable(settings, statistics, access, noise).build(), settings, statistics, noise);
         } catch (IOException | RuntimeException failure) {
+            replication.stop();
             nameServers.close();
             throw failure;
         }
@@ -138,6 +128,25 @@ public final class Broker implements AutoCloseable {
         showState(statistics);
         exporter = threads.startExporter(config);
         begin(statistics);
+    }
+
+    /** Replays the log, takes the configured role, and opens the port. */
+    private RemotingServer listen(
+            RequestTable table, ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise)
+            throws IOException {
+        files.recover();
+        replication.prepare(table, noise);
+        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
+        // Before the first request: an update that is answered has its effect.
+        settings.onChange(live -> reconfigure(config.updated(settings.current())));
+        settings.onChange(this::changed);
+        return RemotingServer.builder(RemotingSetup.of(config), table, threads.clock(), threads.timer())
+                .name("broker")
+                .secondPort(config.whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
+                .listener((connection, cause) -> clients.clients().closed(connection))
+                .listener((connection, cause) -> replication.connectionClosed(connection))
+                .observer(threads.metrics().and(statistics.sendTimes()))
+                .start();
     }
 
     private boolean storeRefusesMessages() {
@@ -170,6 +179,7 @@ public final class Broker implements AutoCloseable {
         nameServers.enter(table);
         pop.enter(table, () -> config, clients, statistics, frontEnds.cluster());
         frontEnds.enter(table);
+        replication.enter(table);
         return table.behind(creation::gate);
     }
 
@@ -246,10 +256,10 @@ public final class Broker implements AutoCloseable {
         threads.keeping().every(MEMBERS_NOTED, () -> members.note(this::present));
         files.topics().onChange(nameServers::changed);
         routePermission.watch(threads.timer(), nameServers::changed);
-        nameServers.start();
+        replication.start();
         threads.vitals()
                 .serving(
-                        new Readiness(files.store(), nameServers::status),
+                        new Readiness(files.store(), nameServers::status, replication::status),
                         List.of(new Pulse("an event loop", server::turn, PULSE_PATIENCE)));
     }
 
@@ -370,12 +380,15 @@ public final class Broker implements AutoCloseable {
             return new LeftBehind(Map.of(), 0, List.of());
         }
         threads.vitals().stopping();
+        replication.mode().handOver();
         // Producers that have not heard of it yet are served until the end: some would not try another broker.
         Farewell farewell = nameServers.leave();
         members.noteLast(present());
         if (config.get(ServerKeys.GRACEFUL)) {
             sendAway(Duration.ofSeconds(config.get(ServerKeys.SHUTDOWN_SECONDS)));
         }
+        pop.service().publishOffsets();
+        replication.mode().finish(() -> clients.clients().size() > 0);
         messaging.pulling().releaseAll();
         pop.service().releaseAll();
         frontEnds.stop();
@@ -385,10 +398,13 @@ public final class Broker implements AutoCloseable {
         if (exporter != null) {
             exporter.close();
         }
+        replication.stop();
         threads.endWork();
-        long delayed = files.delayed().waiting();
+        // The master delivers what waits in a slave.
+        long delayed = files.role().isMaster() ? files.delayed().waiting() : 0;
         List<String> unfinished = new ArrayList<>(messaging.deferred().prepareStop());
         unfinished.addAll(files.close());
+        replication.mode().closed();
         messaging.deferred().close();
         LeftBehind left = new LeftBehind(farewell.untold(), delayed, unfinished);
         // Last, because a name that is being looked up can hold it up.

@@ -6,6 +6,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
@@ -20,14 +21,13 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
+import io.pharos.store.ReadLimits;
+import io.pharos.store.StoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +49,6 @@ record BrokerFiles(
         Role role,
         WorkLoop scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerFiles.class);
-
-    private static final int APPLY_TIMEOUT_SECONDS = 60;
 
     /** Includes the copies made while the table is written: 550,000 offsets on the default heap. */
     private static final int HEAP_OF_AN_OFFSET = 470;
@@ -76,13 +74,7 @@ record BrokerFiles(
                 config.place(BrokerKeys.STORE_PATH_ROOT_DIR),
                 config.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
                 config.get(BrokerKeys.FORCE_STORE_TAKEOVER));
-        MessageStore store = MessageStore.open(
-                StoreSetup.of(config),
-                live.retention(),
-                StoreSetup.limits(config),
-                memoryBytes(config),
-                clock,
-                arrivals);
+        MessageStore store = openStore(config, live, arrivals, clock);
         try {
             Path folder = config.configFolder();
             Topics topics = Topics.open(
@@ -97,7 +89,7 @@ record BrokerFiles(
                     FileOps.system(),
                     clock,
                     new TableQuota(Machine.heapBytes() / HEAP_PER_GROUP));
-            StoreQueues queues = new StoreQueues(store, topics);
+            StoreQueues queues = new StoreQueues(store, topics, store.fenced().isPresent());
             Offsets offsets = Offsets.open(
                     folder.resolve("consumerOffset.json"),
                     FileOps.system(),
@@ -115,6 +107,22 @@ record BrokerFiles(
             store.close();
             throw failure;
         }
+    }
+
+    private static MessageStore openStore(BrokerConfig config, LiveSettings live, ArrivalListener arrivals, Clock clock)
+            throws IOException {
+        StoreSettings settings = StoreSetup.of(config);
+        ReadLimits limits = StoreSetup.limits(config);
+        if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
+            return MessageStore.openUnconfirmed(
+                    settings, live.retention(), limits, memoryBytes(config), clock, arrivals);
+        }
+        MessageStore store =
+                MessageStore.open(settings, live.retention(), limits, memoryBytes(config), clock, arrivals);
+        if (config.get(BrokerKeys.BROKER_ROLE).equals("SLAVE")) {
+            store.log().fence("this broker is a slave; send to the master of its group");
+        }
+        return store;
     }
 
     private BrokerFiles logged() {
@@ -145,14 +153,7 @@ record BrokerFiles(
 
     /** Starts a master's work. The whole log must be confirmed. */
     void becomeMaster() throws IOException {
-        try {
-            state.applied().get(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException failure) {
-            throw new IOException("the commit log could not be applied: " + failure, failure);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while applying the commit log", stop);
-        }
+        state.catchUp();
         delayed.settle();
         role.becomeMaster();
     }

@@ -56,6 +56,11 @@ import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.Probe;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchSnapshot;
+import io.pharos.protocol.internal.replication.GetAllDelayOffset;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
 import io.pharos.server.access.Plane;
 import io.pharos.server.access.Planes;
@@ -127,8 +132,15 @@ final class BrokerPlanes {
             CollectConsumerStatus.SPEC);
 
     /** What name servers and other brokers send. */
-    private static final Set<RequestSpec<?>> BROKER =
-            Set.of(Probe.SPEC, NotifyMinBrokerIdChange.SPEC, GetAllConsumerOffset.SPEC);
+    private static final Set<RequestSpec<?>> BROKER = Set.of(
+            Probe.SPEC,
+            NotifyMinBrokerIdChange.SPEC,
+            GetAllConsumerOffset.SPEC,
+            GetAllDelayOffset.SPEC,
+            OpenReplication.SPEC,
+            FetchLog.SPEC,
+            FetchSnapshot.SPEC,
+            RelayRequest.SPEC);
 
     static final Planes ALL =
             new Planes(Map.of(Plane.CLIENT, CLIENT, Plane.BROKER, BROKER, Plane.OPERATOR, theOthers()));

@@ -13,6 +13,9 @@ import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.registration.Registrar;
 import io.pharos.broker.registration.RegistrarSettings;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.DataVersion;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
@@ -43,10 +46,11 @@ final class NameServers implements AutoCloseable {
     private final Registrar registrar;
     private List<String> addresses;
     private boolean started;
+    private volatile long epoch;
     private final boolean severalBehindAName;
 
     /**
-     * Registers nowhere before {@link #start}.
+     * Registers nowhere before {@link #announce}.
      *
      * @param state what is announced; must not block
      * @param orderTopics is given the name servers' table of ordered topics; must not block
@@ -75,7 +79,7 @@ final class NameServers implements AutoCloseable {
         registrar = new Registrar(
                 config.identity(),
                 settings(config).signedWith(credential),
-                state,
+                () -> inEpoch(state.get()),
                 orderTopics,
                 calls,
                 new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
@@ -114,7 +118,28 @@ final class NameServers implements AutoCloseable {
         }
     }
 
-    synchronized void start() {
+    /** Name servers refuse a master whose state version is below that of the one they have. */
+    private BrokerState inEpoch(BrokerState state) {
+        TopicTable table = state.topics();
+        DataVersion version = table.dataVersion();
+        return new BrokerState(
+                new TopicTable(
+                        new DataVersion(epoch, version.timestamp(), version.counter()), table.topics(), table.others()),
+                state.permission());
+    }
+
+    /** Registers in a role. The first call starts the registration. */
+    synchronized void announce(
+            long brokerId, long masterEpoch, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
+        epoch = masterEpoch;
+        registrar.role(brokerId, haAddress, responses);
+        var unused = announced();
+        if (!started) {
+            start();
+        }
+    }
+
+    private void start() {
         started = true;
         if (severalBehindAName) {
             registrar.startBehind(addresses);

@@ -1,6 +1,7 @@
 package io.pharos.broker;
 
 import io.pharos.broker.registration.NameServerStatus;
+import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.server.http.Check;
 import io.pharos.store.MessageStore;
@@ -18,7 +19,11 @@ final class Readiness implements Check {
     private final MessageStore store;
     private final Supplier<List<NameServerStatus>> nameServers;
 
-    Readiness(MessageStore store, Supplier<List<NameServerStatus>> nameServers) {
+    private final Supplier<ReplicationStatus> replication;
+
+    Readiness(
+            MessageStore store, Supplier<List<NameServerStatus>> nameServers, Supplier<ReplicationStatus> replication) {
+        this.replication = replication;
         this.store = store;
         this.nameServers = nameServers;
     }
@@ -29,9 +34,14 @@ final class Readiness implements Check {
         if (refusal.isPresent()) {
             return Verdict.bad("messages are refused: " + refusal.get().getMessage());
         }
+        ReplicationStatus status = replication.get();
+        String role = status.summary(store.logEnd());
+        if (status.problem() != null) {
+            return Verdict.bad(role + ": " + status.problem());
+        }
         List<NameServerStatus> all = nameServers.get();
         if (all.isEmpty() || all.stream().anyMatch(NameServerStatus::registered)) {
-            return Verdict.good("ready");
+            return Verdict.good(status.master() && status.slaves().isEmpty() ? "ready" : "ready: " + role);
         }
         return Verdict.bad("no name server has this broker: "
                 + all.stream()

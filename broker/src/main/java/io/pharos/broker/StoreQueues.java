@@ -13,7 +13,15 @@ final class StoreQueues implements Queues {
     private final MessageStore store;
     private final Topics topics;
 
+    private final boolean replica;
+
     StoreQueues(MessageStore store, Topics topics) {
+        this(store, topics, false);
+    }
+
+    /** A replica fetches what a crash has cost it, so no consumer offset of an earlier run covers lost messages. */
+    StoreQueues(MessageStore store, Topics topics, boolean replica) {
+        this.replica = replica;
         this.store = store;
         this.topics = topics;
     }
@@ -40,7 +48,7 @@ final class StoreQueues implements Queues {
 
     @Override
     public long endAtStart(String topic, int queueId) {
-        return read(from -> from.endAtStart(topic, queueId));
+        return replica ? Long.MAX_VALUE : read(from -> from.endAtStart(topic, queueId));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.controller.internal.Controller;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.config.NameServerKeys;
@@ -80,6 +81,7 @@ public final class NameServer implements AutoCloseable {
     private final Probes probes;
     private final RemotingClient client;
     private final RemotingServer server;
+    private final @Nullable Controller controller;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     private NameServer(NameServerConfig config, DataFolder folder, Threads threads, Clock clock) throws IOException {
@@ -139,12 +141,24 @@ public final class NameServer implements AutoCloseable {
                 .listener(watch)
                 .observer(metrics)
                 .start();
-        showState(copying, clock);
-        begin(copying);
+        controller = startController(clock);
+        begin(copying, clock);
+    }
+
+    private @Nullable Controller startController(Clock clock) throws IOException {
+        try {
+            return config.get(NameServerKeys.CONTROLLER)
+                    ? new Controller(config, folder.path().resolve("controller"), metrics, clock)
+                    : null;
+        } catch (IOException | RuntimeException failure) {
+            server.close();
+            throw failure;
+        }
     }
 
     /** What goes on by itself, and what may begin now that all is there. */
-    private void begin(boolean copying) {
+    private void begin(boolean copying, Clock clock) {
+        showState(copying, clock);
         timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
         FellowSetup.start(config, fellows, deciding);
         if (copying) {
@@ -252,6 +266,9 @@ public final class NameServer implements AutoCloseable {
             return;
         }
         vitals.stopping();
+        if (controller != null) {
+            controller.close();
+        }
         if (config.get(NameServerKeys.ROUTE_COPY)) {
             copier.execute(copy::saveIfChanged);
         }

@@ -84,6 +84,12 @@ public final class RequestTable {
             return new Route<>(spec, executor, handler, other, mayWait);
         }
 
+        Route<Q> intercepted(Interceptor interceptor) {
+            Handler<Q> wrapped = (request, exchange) ->
+                    interceptor.intercept(request, exchange, () -> handler.handle(request, exchange));
+            return new Route<>(spec, executor, wrapped, gate, mayWait);
+        }
+
         Route<Q> waiting() {
             return new Route<>(spec, executor, handler, gate, true);
         }
@@ -124,6 +130,12 @@ public final class RequestTable {
          */
         public Builder behind(Function<RequestSpec<?>, @Nullable Gate> gates) {
             routes.replaceAll((code, route) -> route.behind(gates.apply(route.spec())));
+            return this;
+        }
+
+        /** Puts an interceptor between the gate and the handler of a request code, if it has one. */
+        public Builder intercept(int code, Interceptor interceptor) {
+            routes.computeIfPresent(code, (same, route) -> route.intercepted(interceptor));
             return this;
         }
 

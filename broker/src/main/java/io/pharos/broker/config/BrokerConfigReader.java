@@ -1,5 +1,6 @@
 package io.pharos.broker.config;
 
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +31,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerConfigReader {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConfigReader.class);
-    private static final KeyCatalog KEYS = KeyCatalog.of("broker", BrokerKeys.class, OriginalKeys.ALL);
+    private static final KeyCatalog KEYS = KeyCatalog.of(
+            "broker",
+            BrokerKeys.class,
+            Stream.concat(ReplicationKeys.ALL.stream(), OriginalKeys.ALL.stream())
+                    .toList());
 
     private static final long PORT = 10_911;
     private static final String BLACK_LIST = "configBlackList;brokerConfigPath";
@@ -164,9 +170,11 @@ public final class BrokerConfigReader {
         if (settings.get(BrokerKeys.NAMESRV_ADDR).isBlank()) {
             settings.remark("no name servers: clients cannot find this broker; set namesrvAddr (-n host:9876)");
         }
-        if (settings.get(BrokerKeys.BROKER_ROLE).equals("SYNC_MASTER")) {
+        if (settings.get(BrokerKeys.BROKER_ROLE).equals("SYNC_MASTER")
+                && settings.get(BrokerKeys.IN_SYNC_REPLICAS) == 1
+                && !settings.get(ReplicationKeys.CONTROLLER_MODE)) {
             settings.remark(
-                    "brokerRole=SYNC_MASTER waits for no slave: there is no replication yet, each message has one copy");
+                    "brokerRole=SYNC_MASTER also acknowledges sends that no slave has; set inSyncReplicas=2 to require one");
         }
         if (!settings.isSet(BrokerKeys.BROKER_NAME)) {
             settings.setDefault(BrokerKeys.BROKER_NAME, LocalHost.name(settings::remark));
@@ -219,7 +227,7 @@ public final class BrokerConfigReader {
     private static List<String> problems(Settings config) {
         List<String> problems = new ArrayList<>(OriginalKeys.refused(config));
         checkNames(config, problems);
-        checkReplication(config, problems);
+        problems.addAll(ReplicationKeys.problems(config, config.get(BrokerKeys.BROKER_ROLE)));
         checkAnswerTime(config, problems);
         long stuckAfter = config.get(BrokerKeys.STUCK_QUEUE_SECONDS);
         if (stuckAfter > 0 && stuckAfter < SHORTEST_STUCK_SECONDS) {
@@ -262,19 +270,6 @@ public final class BrokerConfigReader {
     private static void add(ConfigKey<?> key, @Nullable String problem, List<String> problems) {
         if (problem != null) {
             problems.add(key + ": " + problem);
-        }
-    }
-
-    private static void checkReplication(Settings config, List<String> problems) {
-        String role = config.get(BrokerKeys.BROKER_ROLE);
-        if (role.equals("SLAVE")) {
-            problems.add(
-                    "brokerRole=SLAVE: there is no replication yet; run the original as the slave of an original master");
-        }
-        if (role.equals("SYNC_MASTER") && config.get(BrokerKeys.IN_SYNC_REPLICAS) > 1) {
-            problems.add("inSyncReplicas=" + config.get(BrokerKeys.IN_SYNC_REPLICAS)
-                    + " with brokerRole=SYNC_MASTER: there is no replication yet, so messages would have one copy; set it to"
-                    + " 1 if that is enough");
         }
     }
 

@@ -53,14 +53,14 @@ public final class BrokerKeys {
             "ASYNC_MASTER",
             List.of("ASYNC_MASTER", "SYNC_MASTER", "SLAVE"),
             Use.START,
-            "Both master roles behave alike, because there is no replication; SLAVE fails startup.");
+            "A SYNC_MASTER waits for slaves before it acknowledges a send; a SLAVE follows its master.");
     public static final ConfigKey<Long> IN_SYNC_REPLICAS = number(
             "inSyncReplicas",
             1,
             1,
             100,
             Use.START,
-            "Replicas that a SYNC_MASTER waits for; with that role, more than 1 fails startup.");
+            "Copies that a SYNC_MASTER waits for, its own included. If not set, it waits for one slave while one is connected.");
     public static final ConfigKey<String> REGION_ID =
             text("regionId", "DefaultRegion", Use.LIVE, "Region shown in message traces.");
 

@@ -15,8 +15,11 @@ import java.util.stream.Stream;
  */
 final class OriginalKeys {
     private static final List<Group> GROUPS = List.of(
-            new Group(Kind.REFUSED, "there is no replication yet; run the original for it", """
-                    enableControllerMode=false enableDLegerCommitLog=false"""),
+            new Group(
+                    Kind.REFUSED,
+                    "DLedger has another log format; add a group with enableControllerMode=true, then use 'pharos drain'",
+                    """
+                    enableDLegerCommitLog=false"""),
             new Group(Kind.REFUSED, "topics, offsets and queues are read from files only, not from RocksDB", """
                     storeType=default configManagerVersion=v1"""),
             new Group(Kind.REFUSED, "there are no light queues, and their messages would not be found", """
@@ -65,16 +68,13 @@ final class OriginalKeys {
                     waitTimeMillsInHeartbeatQueue=31000 waitTimeMillsInLitePullQueue=5000 waitTimeMillsInPullQueue=5000
                     waitTimeMillsInSendQueue=200 waitTimeMillsInTransactionQueue=3000 putMessageTimeout=8000
                     startAcceptSendRequestTimeStamp=0 enableNetWorkFlowControl=false"""),
-            new Group(Kind.UNUSED, "There is no replication yet.", """
-                    brokerId=0 brokerIP2= haListenPort=10912 haMasterAddress= haMaxGapNotInSync=268435456
-                    haMaxTimeSlaveNotCatchup=15000 haSendHeartbeatInterval=5000 haTransferBatchSize=32768
-                    haHousekeepingInterval=20000 haFlowControlEnable=false haSlaveFallbehindMax=268435456
-                    maxHaTransferByteInSecond=104857600 maxSlaveResendLength=268435456 slaveReadEnable=false
-                    slaveTimeout=3000 offsetCheckInSlave=false duplicationEnable=false totalReplicas=1
-                    minInSyncReplicas=1 allAckInSyncStateSet=false enableAutoInSyncReplicas=false asyncLearner=false
-                    syncFromLastFile=false syncMasterFlushOffsetWhenStartup=false enableSlaveActingMaster=false
-                    enableRemoteEscape=false skipPreOnline=false lockInStrictMode=false compatibleWithOldNameSrv=true
-                    controllerAddr= controllerHeartBeatTimeoutMills=10000 fetchControllerAddrByDnsLookup=false
+            new Group(Kind.UNUSED, "Replication has timing and rules of its own.", """
+                    haSendHeartbeatInterval=5000 haTransferBatchSize=32768 haFlowControlEnable=false
+                    haSlaveFallbehindMax=268435456 maxHaTransferByteInSecond=104857600 maxSlaveResendLength=268435456
+                    offsetCheckInSlave=false duplicationEnable=false totalReplicas=1 allAckInSyncStateSet=false
+                    enableAutoInSyncReplicas=false syncFromLastFile=false syncMasterFlushOffsetWhenStartup=false
+                    enableSlaveActingMaster=false enableRemoteEscape=false skipPreOnline=false lockInStrictMode=false
+                    compatibleWithOldNameSrv=true fetchControllerAddrByDnsLookup=false
                     brokerElectionPriority=2147483647 checkSyncStateSetPeriod=5000 syncBrokerMetadataPeriod=5000
                     syncControllerMetadataPeriod=10000 syncBrokerMemberGroupPeriod=1000 storePathEpochFile=
                     storePathBrokerIdentity= storePathDLedgerCommitLog= dLegerGroup= dLegerPeers= dLegerSelfId=

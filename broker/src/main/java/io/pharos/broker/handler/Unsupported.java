@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class Unsupported {
     private static final String ACCESS =
             "who may do what is ruled by operatorAllow, operatorSigned and credentialsFile in the broker's configuration file";
-    private static final String ALONE = "this broker is a master without slaves";
 
     private Unsupported() {}
 
@@ -38,9 +37,9 @@ public final class Unsupported {
                 "there are no users and no lists of rights here; " + ACCESS;
             case 354, 355 -> "there is no RocksDB here; consume queues and tables are plain files";
             case 902, 903 -> "this is no container of brokers; start and stop each as a process of its own";
-            case 45, 906, 1008 -> ALONE;
-            case 908 -> ALONE + ", which has no master's offset to set back";
-            case 1007 -> "this request only for controllerMode; " + ALONE + ", which has no epochs";
+            case 906, 908 -> "a slave never acts as the master here; use enableControllerMode=true for failover";
+            case 1007 -> "epochs are not listed; 'pharos cluster' shows the master epoch";
+            case 1008 -> "roles come from a Pharos controller only; see enableControllerInNamesrv";
             case 2001, 2002, 2003 ->
                 "what one pull reads from the disk is limited for all groups alike, by maxTransferBytesOnMessageInDisk";
             case 2004 -> "reading ahead is left to the operating system";

@@ -109,11 +109,6 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     }
 
     @Override
-    public void follow() {
-        table.forEach((key, progress) -> progress.trust());
-    }
-
-    @Override
     public void adopt(ConsumerOffsets entries) {
         merge(entries, false);
         log.changedLocally();

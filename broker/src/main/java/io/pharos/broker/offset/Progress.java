@@ -265,11 +265,6 @@ final class Progress {
         reset(resets);
     }
 
-    /** A slave fetches what it has lost, so its offsets need no check against its queues. */
-    synchronized void trust() {
-        queues.forEach(queue -> queue.doubted = false);
-    }
-
     /** Marks all offsets as loaded from an earlier run. */
     synchronized void doubt() {
         queues.forEach(queue -> queue.doubted = queue.offset != NONE);

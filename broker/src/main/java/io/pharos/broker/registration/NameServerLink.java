@@ -40,9 +40,6 @@ import org.slf4j.LoggerFactory;
 final class NameServerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NameServerLink.class);
 
-    /** Id of a master, which every broker is. */
-    private static final long MASTER = 0;
-
     private final String address;
     private final LinkSurroundings around;
     private final Backoff reconnect;
@@ -254,8 +251,8 @@ final class NameServerLink {
                 self.name(),
                 self.address(),
                 self.cluster(),
-                null,
-                MASTER,
+                around.profile().get().haAddress(),
+                around.profile().get().brokerId(),
                 null,
                 false,
                 body.compressed(),
@@ -285,6 +282,7 @@ final class NameServerLink {
 
     private void hear(Command answer) {
         try {
+            around.profile().get().responses().accept(RegisterBroker.Answer.from(answer.ext()));
             if (answer.body().hasRemaining()) {
                 around.orderTopics().accept(KvTable.decode(answer.body()).table());
             }
@@ -320,7 +318,11 @@ final class NameServerLink {
         BrokerIdentity self = around.self();
         DataVersion version = Objects.requireNonNull(copy.version(), "version");
         QueryDataVersion question = new QueryDataVersion(
-                self.name(), self.address(), self.cluster(), MASTER, ByteBuffer.wrap(DataVersionCodec.encode(version)));
+                self.name(),
+                self.address(),
+                self.cluster(),
+                around.profile().get().brokerId(),
+                ByteBuffer.wrap(DataVersionCodec.encode(version)));
         call(question, around.settings().heartbeatTimeout(), answer -> {
             asking = false;
             answered(version, answer);
@@ -422,7 +424,11 @@ final class NameServerLink {
         }
         leaveSent = true;
         BrokerIdentity self = around.self();
-        UnregisterBroker farewell = new UnregisterBroker(self.name(), self.address(), self.cluster(), MASTER);
+        UnregisterBroker farewell = new UnregisterBroker(
+                self.name(),
+                self.address(),
+                self.cluster(),
+                around.profile().get().brokerId());
         call(farewell, around.settings().registrationTimeout(), answer -> {
             boolean taken = answer.code() == ResponseCode.SUCCESS;
             left(taken ? null : new IOException("code " + answer.code() + " " + answer.remark()));

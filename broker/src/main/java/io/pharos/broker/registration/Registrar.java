@@ -3,6 +3,7 @@ package io.pharos.broker.registration;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -88,7 +89,7 @@ public final class Registrar {
         this.settings = settings;
         this.scheduler = tools.scheduler;
         this.announcer = new Announcer(state, tools.clock, settings.size());
-        this.profile = new RegistrationProfile(self, null, settings);
+        this.profile = new RegistrationProfile(self, null, settings, 0, null, response -> {});
         this.around = new LinkSurroundings(
                 () -> profile,
                 announcer,
@@ -158,13 +159,32 @@ public final class Registrar {
      * @param period between two full registrations
      * @param timeout for the response to a registration
      */
-    public void configure(BrokerIdentity self, @Nullable String zone, Duration period, Duration timeout) {
+    public synchronized void configure(BrokerIdentity self, @Nullable String zone, Duration period, Duration timeout) {
         RegistrationProfile next = new RegistrationProfile(
-                self, zone, settings.withRhythm(period, settings.heartbeat()).withTimeout(timeout));
+                self,
+                zone,
+                settings.withRhythm(period, settings.heartbeat()).withTimeout(timeout),
+                profile.brokerId(),
+                profile.haAddress(),
+                profile.responses());
         if (!next.equals(profile)) {
             profile = next;
             changed();
         }
+    }
+
+    /**
+     * Registers with another id or replication address.
+     *
+     * @param brokerId 0 for a master
+     * @param haAddress null for none
+     * @param responses receives what name servers say about the master; must not block
+     */
+    public synchronized void role(
+            long brokerId, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
+        profile = new RegistrationProfile(
+                profile.self(), profile.zone(), profile.settings(), brokerId, haAddress, responses);
+        changed();
     }
 
     /** Goes over to other name servers: takes leave of those that are not among them, registers with those that are new. */

@@ -38,6 +38,7 @@ class BrokerConfigTest {
                         accessMessageInMemoryMaxRatio=40
                         aclEnable=false
                         advertisedPort=0
+                        asyncLearner=false
                         authenticationEnabled=false
                         authorizationEnabled=false
                         autoCreateSubscriptionGroup=true
@@ -46,6 +47,7 @@ class BrokerConfigTest {
                         brokerAllow=*
                         brokerClusterName=DefaultCluster
                         brokerIP1=10.0.0.1
+                        brokerId=0
                         brokerName=a
                         brokerPermission=6
                         brokerRole=ASYNC_MASTER
@@ -59,6 +61,7 @@ class BrokerConfigTest {
                         configBlackList=configBlackList;brokerConfigPath
                         configManagerVersion=v1
                         consumerLostAfterMillis=10000
+                        controllerHeartBeatTimeoutMills=2000
                         defaultMessageRequestMode=PULL
                         defaultPopShareQueueNum=-1
                         defaultTopicQueueNums=8
@@ -86,7 +89,12 @@ class BrokerConfigTest {
                         forceStoreTakeover=false
                         frameMaxLength=16777216
                         grpcServerPort=-1
+                        haHousekeepingInterval=20000
+                        haListenPort=0
+                        haMaxGapNotInSync=268435456
+                        haMaxTimeSlaveNotCatchup=1500
                         inSyncReplicas=1
+                        leaveRelaySeconds=35
                         listenPort=10911
                         litePullMessageEnable=true
                         longPollingEnable=true
@@ -112,6 +120,7 @@ class BrokerConfigTest {
                         metricsExporterType=DISABLE
                         metricsPort=20911
                         metricsPromExporterPort=5557
+                        minInSyncReplicas=2
                         msgTraceTopicName=RMQ_SYS_TRACE_TOPIC
                         operatorAllow=127.0.0.0/8;::1
                         operatorSigned=false
@@ -134,6 +143,8 @@ class BrokerConfigTest {
                         serverSocketSndBufSize=0
                         shortPollingTimeMills=1000
                         shutdownWaitTimeSeconds=30
+                        slaveReadEnable=false
+                        slaveTimeout=3000
                         storePathCommitLog=/home/mq/store/commitlog
                         storePathRootDir=/home/mq/store
                         storeType=default
@@ -254,7 +265,7 @@ class BrokerConfigTest {
     void whatWouldSilentlyBeLostKeepsTheBrokerFromStarting() {
         Map<String, String> flags = Map.of(
                 "brokerRole", "SLAVE",
-                "enableControllerMode", "true",
+                "enableDLegerCommitLog", "true",
                 "storeType", "defaultRocksDB",
                 "aclEnable", "TRUE",
                 "readOnlyCommitLogStorePaths", "/old",
@@ -263,8 +274,8 @@ class BrokerConfigTest {
         assertThatThrownBy(() -> BrokerConfig.reader().flags(flags).build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContainingAll(
-                        "brokerRole=SLAVE: there is no replication yet",
-                        "enableControllerMode=true: there is no replication yet",
+                        "brokerRole=SLAVE needs a brokerId above 0",
+                        "enableDLegerCommitLog=true: DLedger has another log format",
                         "storeType=defaultRocksDB: topics",
                         "aclEnable=TRUE: users and rights",
                         "readOnlyCommitLogStorePaths=/old: messages are kept in one folder",
@@ -273,19 +284,11 @@ class BrokerConfigTest {
     }
 
     @Test
-    void copiesThatNobodyWouldMakeAreRefusedOnlyWhereTheOriginalWaitsForThem() throws InvalidConfig {
-        Map<String, String> waits = Map.of("brokerRole", "SYNC_MASTER", "inSyncReplicas", "2");
-
-        assertThatThrownBy(() -> BrokerConfig.reader().flags(waits).build())
-                .hasMessageContaining("inSyncReplicas=2 with brokerRole=SYNC_MASTER");
-        assertThat(BrokerConfig.reader().flags(Map.of("inSyncReplicas", "2")).build())
-                .isNotNull();
-        assertThat(BrokerConfig.reader()
-                        .flags(Map.of("brokerRole", "SYNC_MASTER"))
-                        .build()
-                        .remarks())
-                .contains(
-                        "brokerRole=SYNC_MASTER waits for no slave: there is no replication yet, each message has one copy");
+    void controllerModeNeedsControllers() {
+        assertThatThrownBy(() -> BrokerConfig.reader()
+                        .flags(Map.of("enableControllerMode", "true", "haAllow", "host"))
+                        .build())
+                .hasMessageContainingAll("needs controllerAddr", "haAllow: [host] is no address");
     }
 
     @Test

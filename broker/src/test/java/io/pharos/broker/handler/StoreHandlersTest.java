@@ -107,11 +107,9 @@ class StoreHandlersTest {
                 3,
                 " request type 200056 not supported: there is only one pop implementation here, so there is nothing to roll back");
         assertRefused(
-                broker.ask(1007),
+                broker.ask(1008),
                 3,
-                " request type 1007 not supported: this request only for controllerMode; this broker is a master without"
-                        + " slaves, which has no epochs");
-        assertRefused(broker.ask(45), 3, " request type 45 not supported: this broker is a master without slaves");
+                " request type 1008 not supported: roles come from a Pharos controller only; see enableControllerInNamesrv");
         assertRefused(broker.ask(99_999), 3, " request type 99999 not supported");
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.nameserver.config;
 
+import io.pharos.controller.internal.ControllerKeys;
 import io.pharos.protocol.route.Names;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.InvalidConfig;
@@ -12,14 +13,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Builds a {@link NameServerConfig} from several sources, the later one winning: system properties, environment, file,
  * flags. Problems are collected and told together. Not thread-safe.
  */
 public final class NameServerConfigReader {
-    private static final KeyCatalog KEYS =
-            KeyCatalog.of("name server", NameServerKeys.class, UnusedKeys.ofTransport(ConfigKey.Use.HIDDEN));
+    private static final KeyCatalog KEYS = KeyCatalog.of(
+            "name server",
+            NameServerKeys.class,
+            Stream.concat(ControllerKeys.ALL.stream(), UnusedKeys.ofTransport(ConfigKey.Use.HIDDEN).stream())
+                    .toList());
 
     private static final long PORT = 9876;
     private static final String BLACK_LIST = "configBlackList;configStorePath;kvConfigPath";
@@ -92,11 +97,9 @@ public final class NameServerConfigReader {
         NameServerConfig config = new NameServerConfig(read);
         List<String> problems = new ArrayList<>();
         refuseTrue(config, NameServerKeys.CLUSTER_TEST, "the original's cluster-test mode is not supported", problems);
-        refuseTrue(
-                config,
-                NameServerKeys.CONTROLLER,
-                "an embedded controller is not supported, run the original's controller as a process of its own",
-                problems);
+        if (config.get(NameServerKeys.CONTROLLER)) {
+            problems.addAll(ControllerKeys.problems(config));
+        }
         checkAnswerTime(config, problems);
         checkPeers(config, problems);
         return problems;

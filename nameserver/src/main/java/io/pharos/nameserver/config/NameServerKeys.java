@@ -90,7 +90,7 @@ public final class NameServerKeys {
             "enableControllerInNamesrv",
             false,
             Use.START,
-            "Apache RocketMQ's embedded controller; not supported, true fails startup.");
+            "Runs a controller, which elects the masters of brokers in controller mode.");
     public static final ConfigKey<Boolean> NEED_WAIT =
             flag("needWaitForService", false, Use.LIVE, "Route queries are refused for a while after the start.");
     public static final ConfigKey<Long> WAIT_SECONDS =

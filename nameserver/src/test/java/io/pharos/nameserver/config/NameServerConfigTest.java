@@ -101,7 +101,7 @@ class NameServerConfigTest {
                         "clientSigned=[ja]",
                         "true or false",
                         "cluster-test mode is not supported",
-                        "controller is not supported")
+                        "needs controllerDLegerPeers")
                 .hasMessageNotContaining("\n");
     }
 

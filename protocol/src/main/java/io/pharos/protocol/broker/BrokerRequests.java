@@ -7,6 +7,11 @@ import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchSnapshot;
+import io.pharos.protocol.internal.replication.GetAllDelayOffset;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.protocol.internal.replication.RelayRequest;
 import java.util.List;
 
 /** All requests that a broker answers or sends, for tables and tests that must not leave one out. */
@@ -83,6 +88,11 @@ public final class BrokerRequests {
             SetRequestMode.SPEC,
             GetAllRequestModes.SPEC,
             GetBrokerHaStatus.SPEC,
+            GetAllDelayOffset.SPEC,
+            OpenReplication.SPEC,
+            FetchLog.SPEC,
+            FetchSnapshot.SPEC,
+            RelayRequest.SPEC,
             SkipDelayedMessages.SPEC,
             ListTransactions.SPEC,
             ResolveTransaction.SPEC,

@@ -9,9 +9,6 @@ public interface ReplicatedOffsets {
     /** Offsets by queue id that the master may not have. */
     record LocalCommit(String group, String topic, Map<Integer, Long> offsets) {}
 
-    /** The broker is a slave. */
-    void follow();
-
     /** Replaces the offsets with those of an Apache RocketMQ master. Higher local commits stay. */
     void adopt(ConsumerOffsets offsets);
 

@@ -93,8 +93,8 @@ public final class StateLog implements StateWriter, AutoCloseable {
         failWaiters("the broker is no longer the master; send the request again");
     }
 
-    /** Resumes at the log's end if a snapshot or a truncation has left the state after it. */
-    public void rewind() throws IOException {
+    /** Resumes at the log's end if a snapshot or a truncation has left the state after it; false if not. */
+    public boolean rewind() throws IOException {
         boolean moved;
         synchronized (components) {
             moved = components.rewind(log.end()) || applied > log.end();
@@ -104,6 +104,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
             LOG.warn("broker state is newer than the commit log, resuming at its end offset=[{}]", log.end());
             snapshots.write();
         }
+        return moved;
     }
 
     /** The offset up to which a slave has applied the log. */
@@ -118,6 +119,12 @@ public final class StateLog implements StateWriter, AutoCloseable {
     /** Tells all components that a topic was deleted. Only for use inside {@link StateComponent#apply}. */
     public void topicDeleted(String topic, long offset) {
         components.topicDeleted(topic, offset);
+    }
+
+    /** Appends the first record of an epoch, which no component applies. */
+    public void appendMarker() {
+        var unused = store.appendState(
+                StateRecord.of("epoch", new byte[0], store.settings().storeHost()));
     }
 
     /** The records of a component whose callers wait for each change. */
@@ -236,7 +243,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
     }
 
     /** Applies all confirmed records, and returns their end. */
-    private long catchUp() throws IOException {
+    public long catchUp() throws IOException {
         synchronized (components) {
             long confirmed = log.confirmed();
             if (applied < Math.min(confirmed, readAllTo)) {

@@ -1,0 +1,153 @@
+package io.pharos.broker;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.replication.internal.ApacheMaster;
+import io.pharos.broker.replication.internal.ClassicMaster;
+import io.pharos.broker.replication.internal.FixedAcks;
+import io.pharos.broker.replication.internal.FixedSlave;
+import io.pharos.broker.replication.internal.GroupDirectory;
+import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.remoting.Dispatcher;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.ha.internal.HaListener;
+import io.pharos.server.config.ServerKeys;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A master or slave by {@code brokerRole}. */
+final class FixedRole implements RoleMode {
+    private static final Logger LOG = LoggerFactory.getLogger(FixedRole.class);
+    private static final Duration TABLE_POLL = Duration.ofSeconds(2);
+    private static final Duration CATCH_UP = Duration.ofSeconds(3);
+    private static final long STATUS_NANOS = Duration.ofMillis(40).toNanos();
+
+    private final Replication replication;
+    private final BrokerConfig config;
+    private final BrokerFiles files;
+    private final GroupDirectory directory;
+    private final FixedAcks acks;
+    private final @Nullable FixedSlave slave;
+    private volatile ReplicationStatus masterStatus;
+    private long statusNanos;
+    private @Nullable HaListener listener;
+
+    FixedRole(Replication replication) {
+        this.replication = replication;
+        config = replication.config.get();
+        files = replication.files;
+        ReplicaContext context = replication.context;
+        directory = new GroupDirectory(context.peers(), replication.config, context.clock());
+        acks = new FixedAcks(config, context.log(), replication.sender);
+        masterStatus = acks.status();
+        statusNanos = context.nowNanos();
+        ApacheMaster.Tables tables = new ApacheMaster.Tables(
+                files.topics(), files.groups(), files.offsets().replicated(), files.delayed());
+        slave = files.store().fenced().isEmpty()
+                ? null
+                : new FixedSlave(
+                        context, config, directory, replication.snapshots, tables, replication.nameServers::changed);
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        if (slave == null) {
+            files.state().lead();
+            replication.sender.start(0, List.of(), this::slavesChanged);
+            slavesChanged();
+            files.becomeMaster();
+        }
+    }
+
+    @Override
+    public void enter(RequestTable.Builder table, Supplier<Dispatcher> dispatcher) {
+        table.onEventLoop(RelayRequest.SPEC, (request, exchange) -> {
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "this broker is not in controller mode");
+        });
+    }
+
+    private void slavesChanged() {
+        acks.update();
+        long now = replication.context.nowNanos();
+        // With sessions, the sender's tick calls again soon.
+        if (now - statusNanos > STATUS_NANOS || !replication.sender.hasSessions()) {
+            statusNanos = now;
+            masterStatus = acks.status();
+        }
+    }
+
+    @Override
+    public void start() {
+        if (slave != null) {
+            replication.nameServers.announce(config.get(ReplicationKeys.BROKER_ID), 0, null, slave::registered);
+            replication.polling.every(TABLE_POLL, slave::pollTables);
+            slave.start();
+        } else {
+            replication.nameServers.announce(0, 0, listen(), response -> {});
+        }
+    }
+
+    /** Opens the HA port and returns its address. Pharos slaves do not need it, so a taken port is no failure. */
+    private @Nullable String listen() {
+        int configured = config.whole(ReplicationKeys.HA_LISTEN_PORT);
+        int port = configured > 0 ? configured : config.whole(ServerKeys.LISTEN_PORT) + 1;
+        try {
+            listener = new HaListener(config.get(ServerKeys.BIND_ADDRESS), port);
+        } catch (IOException | IllegalArgumentException taken) {
+            LOG.warn("Apache RocketMQ slaves cannot connect reason=[{}]", taken.getMessage());
+            return null;
+        }
+        ReplicaContext context = replication.context;
+        ClassicMaster master = new ClassicMaster(
+                replication.loop, context.log(), replication.sender, replication.admission, directory, context.clock());
+        listener.start(Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)), master::serve);
+        String host = config.get(ReplicationKeys.BROKER_IP2);
+        return (host.isBlank() ? config.get(BrokerKeys.BROKER_IP1) : host) + ":" + port;
+    }
+
+    @Override
+    public List<String> members(long id) {
+        return directory.slaves();
+    }
+
+    @Override
+    public ReplicationStatus status() {
+        return slave == null ? masterStatus : slave.status();
+    }
+
+    /** A master that stops leaves its slaves with its whole log. */
+    @Override
+    public void finish(BooleanSupplier hasClients) {
+        if (masterStatus.inSyncSlaves() == 0) {
+            return;
+        }
+        files.offsets().note();
+        files.store().log().fence("the broker is stopping; send to another broker");
+        long end = files.store().logEnd();
+        if (!replication.await(CATCH_UP, () -> masterStatus.lag(end) == 0)) {
+            LOG.warn("stopping before all slaves have the whole log lagBytes=[{}]", masterStatus.lag(end));
+        }
+    }
+
+    @Override
+    public void stop() {
+        if (slave != null) {
+            slave.stop();
+        }
+        if (listener != null) {
+            listener.close();
+        }
+        replication.context.execute(replication.sender::stop);
+    }
+}

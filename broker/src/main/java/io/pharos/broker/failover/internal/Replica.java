@@ -1,0 +1,370 @@
+package io.pharos.broker.failover.internal;
+
+import io.pharos.broker.replication.internal.EpochHistory;
+import io.pharos.broker.replication.internal.Follower;
+import io.pharos.broker.replication.internal.LogMismatchException;
+import io.pharos.broker.replication.internal.LogSender;
+import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.replication.internal.SlaveSession;
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
+import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's role under the controller. Each new master epoch fences the log and ends the previous role before the next
+ * one starts. That fence needs no clock: a master cannot confirm anything without its whole sync state set, and a
+ * replica that knows of a later epoch acknowledges nothing to it. Runs on the replication loop.
+ */
+public final class Replica {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(20);
+    private static final Duration MAX_RETRY = Duration.ofMillis(500);
+    private static final int TICKS_BEFORE_REPORT = 20;
+    private static final String NO_MASTER =
+            "the group has no master; start the members of its sync state set, or see 'pharos broker elect --help'";
+    private static final String SLAVE = "this broker is a slave; send to the master of its group";
+
+    private final ReplicaContext context;
+    private final ReplicaLog log;
+    private final Settings settings;
+    private final ReplicaHost host;
+    private final LogSender sender;
+    private final EpochHistory epochs;
+    private final SyncRules rules;
+    private final ControllerLink link;
+    private final AtomicBoolean woken = new AtomicBoolean();
+
+    private volatile @Nullable GroupState group;
+    private volatile long id;
+    private volatile @Nullable Follower follower;
+
+    /** Whether appends may be confirmed without a report from a slave. */
+    private volatile boolean alone;
+
+    private volatile ReplicationStatus status;
+    private @Nullable Mastership mastership;
+
+    /** The epoch of the current role. Work that was started for another one is discarded. */
+    private long epoch = -1;
+
+    private Duration retry = FIRST_RETRY;
+    private @Nullable String problem;
+    private @Nullable String reported;
+    private long troubledTicks;
+    private boolean failed;
+    private boolean leaving;
+    private boolean stopped;
+
+    /**
+     * What a replica is.
+     *
+     * @param maxLag after which a master drops a slave from the sync state set
+     * @param learner whether it never joins the set
+     */
+    public record Settings(
+            ReplicaHeartbeat.Identity identity, List<String> controllers, Duration maxLag, boolean learner) {}
+
+    /** Creates a replica over a fenced log. */
+    public Replica(ReplicaContext context, Settings settings, ReplicaHost host, LogSender sender, EpochHistory epochs) {
+        this(context, settings, host, sender, epochs, new SyncRules());
+    }
+
+    Replica(
+            ReplicaContext context,
+            Settings settings,
+            ReplicaHost host,
+            LogSender sender,
+            EpochHistory epochs,
+            SyncRules rules) {
+        this.context = context;
+        this.log = context.log();
+        this.settings = settings;
+        this.host = host;
+        this.sender = sender;
+        this.epochs = epochs;
+        this.rules = rules;
+        link = new ControllerLink(context, settings.controllers, this::heartbeat, this::received);
+        status = describe();
+    }
+
+    public void start() {
+        log.onAdvance(this::logAdvanced);
+        link.send();
+        tick();
+    }
+
+    /** Ends all replication. The log is fenced afterwards. */
+    public void stop() {
+        stopped = true;
+        link.stop();
+        epoch = -1;
+        endRole("the broker is stopping; send to another broker");
+    }
+
+    /** Prepares to stop: a master hands its role over. False if no replica could take it. */
+    public boolean leave() {
+        leaving = true;
+        if (mastership == null) {
+            link.send();
+            return true;
+        }
+        if (!mastership.hasSuccessor() || link.problem() != null) {
+            return false;
+        }
+        mastership.resign();
+        return true;
+    }
+
+    /** Thread-safe. */
+    public ReplicationStatus status() {
+        return status;
+    }
+
+    /** The controller's last word; null before the first. Thread-safe. */
+    public @Nullable GroupState group() {
+        return group;
+    }
+
+    /** The id that the controller gave this replica; 0 before that. Thread-safe. */
+    public long id() {
+        return id;
+    }
+
+    private ReplicaHeartbeat heartbeat(long sequence) {
+        GroupState known = group;
+        long end = log.firstCorrupt() < 0 ? log.end() : log.firstCorrupt();
+        return new ReplicaHeartbeat(
+                settings.identity,
+                sequence,
+                known == null ? 0 : known.version(),
+                new ReplicaHeartbeat.Position(Math.max(0, epoch), epochs.lastEpoch(end), end),
+                health(),
+                mastership == null ? null : mastership.proposal());
+    }
+
+    private Health health() {
+        Health role = mastership == null ? Health.OK : mastership.health();
+        if (leaving && (mastership == null || role == Health.RESIGNING)) {
+            return Health.LEAVING;
+        }
+        if (settings.learner && mastership == null) {
+            return Health.LEARNER;
+        }
+        return failed || !host.isHealthy() ? Health.FAILING : role;
+    }
+
+    private void received(ReplicaHeartbeat.Answer answer) {
+        GroupState next = answer.group();
+        GroupState known = group;
+        Member self = next.member(answer.id());
+        if (known != null && known.created() != next.created()) {
+            report("the controller has lost its state of this group; restart the group's brokers");
+            return;
+        }
+        if (self == null || self.incarnation() != settings.identity.incarnation()) {
+            return;
+        }
+        if (known == null || next.version() > known.version()) {
+            id = answer.id();
+            group = next;
+            if (next.masterEpoch() != epoch) {
+                changeRole(next);
+            } else if (mastership != null) {
+                mastership.update(next);
+            }
+        }
+        if (answer.stepDown() && mastership != null && next.masterEpoch() == epoch) {
+            mastership.resign();
+        }
+        status = describe();
+    }
+
+    private void changeRole(GroupState next) {
+        long mine = next.masterEpoch();
+        Member master = next.master();
+        epoch = mine;
+        failed = false;
+        retry = FIRST_RETRY;
+        endRole(SLAVE);
+        LOG.info("master epoch changed epoch=[{}] masterId=[{}] ownId=[{}]", mine, next.masterId(), id);
+        if (master != null && master.id() == id) {
+            problem = Route.HOLD.detail();
+            host.route(Route.HOLD);
+            context.offload(() -> beginEpoch(mine), markerEnd -> lead(mine, markerEnd), why -> broken(mine, why));
+            return;
+        }
+        problem = master == null ? NO_MASTER : null;
+        host.route(
+                master == null ? new Route(Route.Kind.HOLD, NO_MASTER) : new Route(Route.Kind.RELAY, master.address()));
+        if (!leaving) {
+            host.announce(id, mine);
+        }
+        context.offload(this::stopMaster, done -> follow(mine), why -> broken(mine, why));
+    }
+
+    private void endRole(String reason) {
+        log.fence(reason);
+        Follower previous = follower;
+        if (previous != null) {
+            previous.stop();
+            follower = null;
+        }
+        if (mastership != null) {
+            mastership.end();
+            mastership = null;
+        }
+        alone = false;
+        sender.stop();
+    }
+
+    private boolean stopMaster() {
+        host.stopMaster();
+        return true;
+    }
+
+    private long beginEpoch(long number) throws IOException {
+        host.stopMaster();
+        log.flush();
+        epochs.begin(new Epoch(number, settings.identity.incarnation(), log.end()));
+        return host.beginEpoch();
+    }
+
+    private void lead(long mine, long markerEnd) {
+        GroupState current = group;
+        if (epoch != mine || current == null) {
+            return;
+        }
+        SyncStateSet set = new SyncStateSet(log, sender, rules, current, markerEnd, settings.maxLag);
+        Mastership role = new Mastership(context, host, sender, set, current, link::send);
+        mastership = role;
+        problem = null;
+        alone = settings.identity.minInSync() == 1;
+        sender.start(mine, epochs.all(), role::advanced);
+        host.announce(0, mine);
+        role.tick();
+    }
+
+    private void follow(long mine) {
+        GroupState current = group;
+        Member master = current == null ? null : current.master();
+        if (epoch != mine || current == null || master == null) {
+            return;
+        }
+        Follower next = new Follower(context, master.address(), host, epochs, why -> followerEnded(mine, why));
+        follower = next;
+        next.start(new OpenReplication(
+                current.name(),
+                id,
+                settings.identity.address(),
+                settings.identity.incarnation(),
+                mine,
+                settings.learner));
+    }
+
+    private void followerEnded(long mine, Exception reason) {
+        if (reason instanceof LogMismatchException) {
+            broken(mine, reason);
+            return;
+        }
+        problem = "not connected to the master: " + reason.getMessage();
+        context.later(retry, () -> follow(mine));
+        retry = retry.compareTo(MAX_RETRY) < 0 ? retry.plus(FIRST_RETRY) : MAX_RETRY;
+    }
+
+    /** The role cannot go on in this epoch. */
+    private void broken(long mine, Exception reason) {
+        if (epoch == mine) {
+            failed = true;
+            problem = reason.getMessage();
+            LOG.error("replication stopped epoch=[{}] reason=[{}]", mine, problem);
+        }
+    }
+
+    /** Runs on every append, on any thread. */
+    private void logAdvanced() {
+        Follower current = follower;
+        if (current != null) {
+            current.logAdvanced();
+        } else if (alone && !woken.getAndSet(true)) {
+            context.execute(() -> {
+                woken.set(false);
+                if (mastership != null) {
+                    mastership.advanced();
+                }
+            });
+        }
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        if (mastership != null) {
+            mastership.tick();
+        }
+        status = describe();
+        String trouble = link.problem() == null ? status.problem() : link.problem();
+        troubledTicks = trouble == null ? 0 : troubledTicks + 1;
+        if (trouble == null) {
+            reported = null;
+        } else if (!failed && troubledTicks % TICKS_BEFORE_REPORT == 0) {
+            report(trouble);
+        }
+        context.later(TICK, this::tick);
+    }
+
+    private void report(String trouble) {
+        if (!trouble.equals(reported)) {
+            reported = trouble;
+            LOG.warn("replication is degraded reason=[{}]", trouble);
+        }
+    }
+
+    private ReplicationStatus describe() {
+        GroupState current = group;
+        if (current == null) {
+            return new ReplicationStatus(false, 0, 0, null, -1, List.of(), "no role yet: " + link.problem());
+        }
+        if (mastership != null) {
+            List<ReplicationStatus.Slave> slaves = new ArrayList<>();
+            for (SlaveSession session : sender.sessions()) {
+                Member member = current.member(session.slave().id());
+                slaves.add(ReplicationStatus.Slave.of(session, member != null && member.inSync()));
+            }
+            return new ReplicationStatus(true, id, epoch, null, -1, slaves, mastership.problem());
+        }
+        Follower session = follower;
+        Member master = current.master();
+        Member self = current.member(id);
+        String trouble = Objects.requireNonNullElse(problem, "connecting to the master");
+        if (session != null && session.isFollowing()) {
+            retry = FIRST_RETRY;
+            problem = null;
+            boolean ready = settings.learner || (self != null && self.inSync() && !self.unsure());
+            trouble = ready ? null : "catching up with the master";
+        }
+        return new ReplicationStatus(
+                false,
+                id,
+                epoch,
+                master == null ? null : master.address(),
+                session == null ? -1 : session.masterEnd(),
+                List.of(),
+                trouble);
+    }
+}

@@ -1,0 +1,190 @@
+package io.pharos.broker.replication.internal;
+
+import io.pharos.broker.delay.DelayedMessages;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.offset.internal.ReplicatedOffsets;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.ConsumerOffsets;
+import io.pharos.protocol.broker.DelayOffsets;
+import io.pharos.protocol.broker.GetAllConsumerOffset;
+import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllTopicConfig;
+import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.broker.GetTopicStatsInfo;
+import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.broker.TablePage;
+import io.pharos.protocol.broker.TopicStats;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.replication.GetAllDelayOffset;
+import io.pharos.protocol.json.Json;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.KvTable;
+import io.pharos.remoting.ha.internal.HaSocket;
+import io.pharos.server.internal.Peers;
+import io.pharos.store.internal.replica.LogBase;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A slave's dealings with an Apache RocketMQ master: the log over the classic HA port, and the tables by polling. */
+public final class ApacheMaster {
+    private static final Logger LOG = LoggerFactory.getLogger(ApacheMaster.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long REPORT_BYTES = 1 << 20;
+
+    private final String address;
+    private final Peers peers;
+    private final ReplicaLog log;
+    private final Tables tables;
+    private volatile long end = -1;
+    private volatile boolean following;
+    private volatile boolean stopped;
+    private volatile @Nullable HaSocket socket;
+    private @Nullable DataVersion topicsVersion;
+    private @Nullable DataVersion groupsVersion;
+
+    /** What Apache RocketMQ does not keep in its log. */
+    public record Tables(Topics topics, Groups groups, ReplicatedOffsets offsets, DelayedMessages delays) {}
+
+    ApacheMaster(String address, Peers peers, ReplicaLog log, Tables tables) {
+        this.address = address;
+        this.peers = peers;
+        this.log = log;
+        this.tables = tables;
+    }
+
+    /** Whether a master is Apache RocketMQ's. One that does not say is taken for a Pharos master. */
+    boolean isApache() throws IOException {
+        try {
+            return runtimeInfo().keySet().stream().noneMatch(key -> key.startsWith("pharos"));
+        } catch (Peers.Refused refused) {
+            return false;
+        }
+    }
+
+    private Map<String, String> runtimeInfo() throws IOException {
+        return KvTable.decode(get(new GetBrokerRuntimeInfo())).table();
+    }
+
+    private ByteBuffer get(Request request) throws IOException {
+        return peers.get(address, request, TIMEOUT).body();
+    }
+
+    private static long number(Map<String, String> info, String key) {
+        return Json.parse(key, String.valueOf(info.get(key)));
+    }
+
+    boolean isFollowing() {
+        return following;
+    }
+
+    long end() {
+        return end;
+    }
+
+    /** Streams the log until the connection fails or {@link #stop} is called. */
+    void follow(String haAddress, Duration readTimeout) throws IOException {
+        Properties config = new Properties();
+        config.load(new StringReader(StandardCharsets.UTF_8
+                .decode(get(new GetBrokerConfig()))
+                .toString()
+                .replace("\\", "\\\\")));
+        LogMismatchException.checkSegments(
+                log.segmentBytes(),
+                Json.parse(
+                        "segment size",
+                        config.getProperty("mappedFileSizeCommitLog", Integer.toString(log.segmentBytes()))));
+        Map<String, String> info = runtimeInfo();
+        long start = Math.max(0, number(info, "commitLogMinOffset"));
+        end = number(info, "commitLogMaxOffset");
+        if (log.end() == log.start()) {
+            log.startAt(new LogBase(start, start == 0 ? Map.of() : emptyQueues()));
+        }
+        LogMismatchException.checkRange(log.end(), start, end);
+        LogReceiver receiver = new LogReceiver(log, start);
+        long from = receiver.from();
+        if (from == 0 && end > 0) {
+            // Offset 0 would get only the last segment. The first byte is that of a record's size, below 16 MiB.
+            receiver.accept(0, ByteBuffer.allocate(1));
+            from = 1;
+        }
+        try (HaSocket connection = HaSocket.connect(haAddress, readTimeout)) {
+            socket = connection;
+            connection.writeOffset(from);
+            stream(connection, receiver, from);
+        } finally {
+            following = false;
+        }
+    }
+
+    private void stream(HaSocket connection, LogReceiver receiver, long from) throws IOException {
+        long reported = from;
+        while (!stopped) {
+            if (receiver.isVerified() && !following) {
+                following = true;
+                LOG.info("following an Apache RocketMQ master address=[{}] offset=[{}]", address, log.end());
+            }
+            HaSocket.Data data = connection.readData();
+            receiver.accept(data.offset(), data.bytes());
+            end = Math.max(end, log.end());
+            if (!connection.hasInput() || log.end() - reported > REPORT_BYTES) {
+                if (log.stored() < log.end()) {
+                    log.flush();
+                }
+                reported = Math.max(reported, receiver.stored());
+                connection.writeOffset(reported);
+            }
+        }
+    }
+
+    /** Queues whose messages have all expired must not restart at offset 0 after a promotion. */
+    private Map<String, Map<Integer, Long>> emptyQueues() throws IOException {
+        Map<String, Map<Integer, Long>> empty = new HashMap<>();
+        for (String topic : TopicTable.decode(get(new GetAllTopicConfig(TablePage.WHOLE)))
+                .topics()
+                .keySet()) {
+            TopicStats.decode(get(new GetTopicStatsInfo(topic))).queues().forEach((queue, ends) -> {
+                if (ends.max() > 0 && ends.min() >= ends.max()) {
+                    empty.computeIfAbsent(topic, first -> new HashMap<>()).put(queue.queueId(), ends.max());
+                }
+            });
+        }
+        return empty;
+    }
+
+    /** Copies the tables. Called by one thread. */
+    void poll() throws IOException {
+        TopicTable topics = TopicTable.decode(get(new GetAllTopicConfig(TablePage.WHOLE)));
+        if (!topics.dataVersion().equals(topicsVersion)) {
+            tables.topics.adopt(topics);
+            topicsVersion = topics.dataVersion();
+        }
+        GroupTable groups = GroupTable.decode(get(new GetAllGroupConfig(TablePage.WHOLE)));
+        if (!groups.dataVersion().equals(groupsVersion)) {
+            tables.groups.adopt(groups);
+            groupsVersion = groups.dataVersion();
+        }
+        tables.offsets.adopt(ConsumerOffsets.decode(get(new GetAllConsumerOffset())));
+        tables.delays.adopt(DelayOffsets.decode(get(new GetAllDelayOffset())));
+        end = number(runtimeInfo(), "commitLogMaxOffset");
+    }
+
+    void stop() {
+        stopped = true;
+        HaSocket open = socket;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

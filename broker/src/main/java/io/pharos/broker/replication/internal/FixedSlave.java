@@ -1,0 +1,190 @@
+package io.pharos.broker.replication.internal;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.remoting.ha.internal.HaListener;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A slave with a fixed role: finds its master, of either kind, and follows it until its log no longer matches. */
+public final class FixedSlave {
+    private static final Logger LOG = LoggerFactory.getLogger(FixedSlave.class);
+    private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ReplicaContext context;
+    private final BrokerConfig config;
+    private final GroupDirectory directory;
+    private final SlaveState state;
+    private final ApacheMaster.Tables tables;
+    private final Runnable registerAgain;
+    private final CompletableFuture<Exception> stopped = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile CompletableFuture<Exception> session = new CompletableFuture<>();
+    private volatile RegisterBroker.Answer registration = new RegisterBroker.Answer(null, null);
+    private volatile @Nullable String master;
+    private volatile @Nullable Follower follower;
+    private volatile @Nullable ApacheMaster apache;
+    private volatile String problem = "connecting to the master";
+
+    /**
+     * Creates a slave.
+     *
+     * @param registerAgain asks the name servers for a response to {@link #registered}
+     */
+    public FixedSlave(
+            ReplicaContext context,
+            BrokerConfig config,
+            GroupDirectory directory,
+            SlaveState state,
+            ApacheMaster.Tables tables,
+            Runnable registerAgain) {
+        this.context = context;
+        this.config = config;
+        this.directory = directory;
+        this.state = state;
+        this.tables = tables;
+        this.registerAgain = registerAgain;
+    }
+
+    public void registered(RegisterBroker.Answer response) {
+        if (response.masterAddr() != null) {
+            registration = response;
+        }
+    }
+
+    public void start() {
+        context.log().onAdvance(() -> {
+            Follower current = follower;
+            if (current != null) {
+                current.logAdvanced();
+            }
+        });
+        HaListener.spawn("slave", () -> {
+            try {
+                run();
+            } finally {
+                ended.complete(true);
+            }
+        });
+    }
+
+    private void run() {
+        while (!stopped.isDone()) {
+            try {
+                follow();
+            } catch (LogMismatchException mismatch) {
+                problem = String.valueOf(mismatch.getMessage());
+                LOG.error("replication stopped reason=[{}]", problem);
+                return;
+            } catch (IOException | RuntimeException failure) {
+                String reason = "not connected to the master: " + failure.getMessage();
+                if (!reason.equals(problem) && !stopped.isDone()) {
+                    LOG.warn("replication is interrupted reason=[{}]", reason);
+                }
+                problem = reason;
+            }
+            var unused = stopped.copy()
+                    .completeOnTimeout(new IOException(), RETRY.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    private void follow() throws IOException {
+        String address = directory.master();
+        master = address;
+        follower = null;
+        apache = null;
+        if (address == null) {
+            throw new IOException("no master of " + config.identity().name() + " is registered with the name servers");
+        }
+        ApacheMaster candidate = new ApacheMaster(address, context.peers(), context.log(), tables);
+        if (!candidate.isApache()) {
+            followPharos(address);
+            return;
+        }
+        apache = candidate;
+        if (!stopped.isDone()) {
+            candidate.follow(haAddress(address), Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)));
+        }
+    }
+
+    private String haAddress(String address) throws IOException {
+        String configured = config.get(ReplicationKeys.HA_MASTER_ADDRESS);
+        RegisterBroker.Answer known = registration;
+        if (!configured.isBlank()) {
+            return configured;
+        }
+        // A master may come back with another HA port, so each attempt gets a fresh response.
+        registration = new RegisterBroker.Answer(null, null);
+        if (!address.equals(known.masterAddr()) || known.haServerAddr() == null) {
+            registerAgain.run();
+            throw new IOException("waiting for the name servers to give its HA address");
+        }
+        return known.haServerAddr();
+    }
+
+    private void followPharos(String address) throws IOException {
+        CompletableFuture<Exception> end = new CompletableFuture<>();
+        session = end;
+        Follower next = new Follower(context, address, state, null, end::complete);
+        follower = next;
+        if (stopped.isDone()) {
+            return;
+        }
+        next.start(new OpenReplication(
+                config.identity().name(), config.get(ReplicationKeys.BROKER_ID), config.address(), 0, 0, false));
+        Exception reason = end.join();
+        next.stop();
+        throw reason instanceof IOException failure ? failure : new IOException(reason.getMessage(), reason);
+    }
+
+    /** Copies the tables of an Apache RocketMQ master. Blocks. */
+    public void pollTables() {
+        ApacheMaster current = apache;
+        try {
+            if (current != null && current.isFollowing()) {
+                current.poll();
+            }
+        } catch (IOException | RequestFailed failure) {
+            LOG.warn("the master's tables were not copied reason=[{}]", failure.getMessage());
+        }
+    }
+
+    public ReplicationStatus status() {
+        Follower pharos = follower;
+        ApacheMaster classic = apache;
+        long end = -1;
+        if (pharos != null && pharos.isFollowing()) {
+            end = pharos.masterEnd();
+        } else if (classic != null && classic.isFollowing()) {
+            end = classic.end();
+        }
+        String trouble = end < 0 ? problem : null;
+        if (end - context.log().end() > config.get(ReplicationKeys.MAX_GAP)) {
+            trouble = "catching up with the master";
+        }
+        return new ReplicationStatus(false, config.get(ReplicationKeys.BROKER_ID), 0, master, end, List.of(), trouble);
+    }
+
+    public void stop() {
+        IOException stopping = new IOException("the broker is stopping");
+        stopped.complete(stopping);
+        session.complete(stopping);
+        ApacheMaster current = apache;
+        if (current != null) {
+            current.stop();
+        }
+        var unused = ended.completeOnTimeout(false, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+}

@@ -1,0 +1,263 @@
+package io.pharos.broker.replication.internal;
+
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends a master's log to its slaves, and tracks how far each has it. Runs on the replication loop. */
+public final class LogSender {
+    private static final Logger LOG = LoggerFactory.getLogger(LogSender.class);
+    private static final int MAX_BATCH_BYTES = 512 * 1024;
+    private static final int MAX_FETCHES = 16;
+    private static final int MAX_SESSIONS = 32;
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
+    private static final long HEARTBEAT_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A slave that was heard within this time keeps its id against another address. */
+    private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final ReplicaContext context;
+    private final ReplicaLog log;
+    private final Duration timeout;
+    private final Map<Long, SlaveSession> sessions = new LinkedHashMap<>();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private volatile boolean hasSessions;
+    private boolean ticking;
+    private long ratesNanos;
+    private @Nullable Term term;
+
+    private record Term(long epoch, List<Epoch> epochs, Runnable listener) {}
+
+    /**
+     * Creates a stopped sender.
+     *
+     * @param timeout silence after which a session is closed
+     */
+    public LogSender(ReplicaContext context, Duration timeout) {
+        this.context = context;
+        this.log = context.log();
+        this.timeout = timeout;
+        log.onAdvance(this::wake);
+    }
+
+    /**
+     * Accepts slaves that know this epoch.
+     *
+     * @param listener is called when a slave reports, connects or disconnects
+     */
+    public void start(long epoch, List<Epoch> epochs, Runnable listener) {
+        term = new Term(epoch, epochs, listener);
+    }
+
+    public void stop() {
+        term = null;
+        List.copyOf(sessions.values()).forEach(session -> close(session, "this broker is no longer the master"));
+    }
+
+    /** Thread-safe. */
+    public boolean hasSessions() {
+        return hasSessions;
+    }
+
+    public Collection<SlaveSession> sessions() {
+        return sessions.values();
+    }
+
+    public @Nullable SlaveSession sessionOf(long id) {
+        for (SlaveSession session : sessions.values()) {
+            if (session.slave.id() == id) {
+                return session;
+            }
+        }
+        return null;
+    }
+
+    /** Opens a session. It replaces an earlier one of the same slave. */
+    public OpenReplication.Answer open(SlaveSession.Slave slave, long epoch) {
+        Term current = term;
+        if (current == null || current.epoch != epoch) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this broker is not the master"
+                            + (epoch == 0 ? " of a group with fixed roles" : " of epoch " + epoch));
+        }
+        SlaveSession previous = slave.id() == SlaveSession.Slave.CLASSIC ? null : sessionOf(slave.id());
+        if (previous != null) {
+            if (!previous.slave.address().equals(slave.address())
+                    && context.nowNanos() - previous.heardNanos < ALIVE_NANOS) {
+                throw new RequestFailed(
+                        ResponseCode.NO_PERMISSION,
+                        "brokerId " + slave.id() + " is in use by the slave at " + previous.slave.address()
+                                + "; give each slave its own brokerId");
+            }
+            close(previous, "the slave has connected again");
+        }
+        if (sessions.size() >= MAX_SESSIONS) {
+            throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "a master serves at most " + MAX_SESSIONS + " slaves");
+        }
+        SlaveSession session = new SlaveSession(context.random().nextLong(), slave, context.nowNanos());
+        sessions.put(session.key, session);
+        hasSessions = true;
+        if (!ticking) {
+            ticking = true;
+            context.later(TICK, this::tick);
+        }
+        LOG.info("slave connected id=[{}] address=[{}]", slave.id(), slave.address());
+        return new OpenReplication.Answer(session.key, log.start(), log.stored(), log.segmentBytes(), current.epochs);
+    }
+
+    /** The session of a key, which only the connection that opened it may use. */
+    public SlaveSession require(long key, long connectionId) {
+        SlaveSession session = sessions.get(key);
+        if (session == null || session.slave.connectionId() != connectionId) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE, "the replication session has ended; open another");
+        }
+        return session;
+    }
+
+    /** Takes a slave's report, and completes with its next batch. */
+    public CompletableFuture<FetchLog.Batch> fetch(FetchLog request, long connectionId) {
+        SlaveSession session = require(request.session(), connectionId);
+        if (session.cursor < 0) {
+            if (request.from() < log.start() || request.from() > log.stored()) {
+                throw refuse(
+                        session,
+                        "the slave asks for offset " + request.from() + ", but the master's log spans " + log.start()
+                                + " to " + log.stored() + "; start the slave with an empty store directory");
+            }
+            session.cursor = request.from();
+        }
+        if (session.fetches.size() >= MAX_FETCHES) {
+            throw refuse(session, "more than " + MAX_FETCHES + " fetches are outstanding");
+        }
+        CompletableFuture<FetchLog.Batch> batch = new CompletableFuture<>();
+        if (request.stored() >= 0) {
+            report(session, request.stored());
+        }
+        session.fetches.add(batch);
+        send(session);
+        return batch;
+    }
+
+    /** A slave has the log up to an offset. */
+    public void report(SlaveSession session, long stored) {
+        if (stored < 0 || stored > session.cursor) {
+            throw refuse(session, "the slave reports offset " + stored + ", but was sent only up to " + session.cursor);
+        }
+        session.heardNanos = context.nowNanos();
+        session.acknowledged = Math.max(session.acknowledged, stored);
+        changed();
+    }
+
+    private RequestFailed refuse(SlaveSession session, String reason) {
+        close(session, reason);
+        return new RequestFailed(ResponseCode.INVALID_PARAMETER, reason);
+    }
+
+    public void connectionClosed(long connectionId) {
+        List.copyOf(sessions.values()).stream()
+                .filter(session -> session.slave.connectionId() == connectionId)
+                .forEach(session -> close(session, "the connection was closed"));
+    }
+
+    public void close(SlaveSession session, String reason) {
+        if (sessions.remove(session.key) == null) {
+            return;
+        }
+        hasSessions = !sessions.isEmpty();
+        LOG.warn(
+                "slave disconnected id=[{}] address=[{}] reason=[{}]",
+                session.slave.id(),
+                session.slave.address(),
+                reason);
+        while (!session.fetches.isEmpty()) {
+            session.fetches
+                    .remove()
+                    .completeExceptionally(new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, reason));
+        }
+        changed();
+    }
+
+    private void changed() {
+        Term current = term;
+        if (current != null) {
+            current.listener.run();
+        }
+    }
+
+    /** Runs on every append, on any thread. */
+    private void wake() {
+        if (hasSessions && !woken.get() && !woken.getAndSet(true)) {
+            context.execute(() -> {
+                woken.set(false);
+                List.copyOf(sessions.values()).forEach(this::send);
+            });
+        }
+    }
+
+    private void send(SlaveSession session) {
+        while (!session.fetches.isEmpty() && session.cursor < log.stored()) {
+            respond(session, (int) Math.min(MAX_BATCH_BYTES, log.stored() - session.cursor));
+        }
+    }
+
+    private void respond(SlaveSession session, int maxBytes) {
+        ByteBuffer buffer = FetchLog.Batch.allocate(maxBytes);
+        try {
+            if (maxBytes > 0) {
+                log.read(session.cursor, buffer);
+            }
+        } catch (IOException failure) {
+            close(session, String.valueOf(failure.getMessage()));
+            return;
+        }
+        int bytes = maxBytes - buffer.remaining();
+        session.sentConfirmed = log.confirmed();
+        FetchLog.Batch batch = FetchLog.Batch.seal(buffer, session.cursor, session.sentConfirmed, log.stored());
+        session.cursor += bytes;
+        session.sentBytes += bytes;
+        session.sentNanos = context.nowNanos();
+        session.fetches.remove().complete(batch);
+    }
+
+    private void tick() {
+        long now = context.nowNanos();
+        long elapsed = now - ratesNanos;
+        for (SlaveSession session : List.copyOf(sessions.values())) {
+            if (now - session.heardNanos > (session.cursor < 0 ? SNAPSHOT_TIMEOUT : timeout).toNanos()) {
+                close(session, "no report for " + timeout.toMillis() + " ms");
+            } else if (!session.fetches.isEmpty()
+                    && (now - session.sentNanos >= HEARTBEAT_NANOS || session.sentConfirmed < log.confirmed())) {
+                respond(session, 0);
+            }
+            if (elapsed >= SECOND_NANOS) {
+                session.bytesPerSecond = (long) ((double) session.sentBytes * SECOND_NANOS / (double) elapsed);
+                session.sentBytes = 0;
+            }
+        }
+        ratesNanos = elapsed >= SECOND_NANOS || elapsed < 0 ? now : ratesNanos;
+        changed();
+        ticking = hasSessions;
+        if (ticking) {
+            context.later(TICK, this::tick);
+        }
+    }
+}

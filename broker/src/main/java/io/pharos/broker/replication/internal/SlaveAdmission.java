@@ -1,0 +1,79 @@
+package io.pharos.broker.replication.internal;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.access.AddressList;
+import io.pharos.server.access.AccessRules;
+import io.pharos.server.config.ServerKeys;
+import io.pharos.server.internal.PeerHosts;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides who gets the log and counts as a copy: addresses in {@code haAllow}, and the group's members. Anybody may be
+ * able to register as a member, so that alone gives no more than a consumer at that address could read. Lookups block.
+ */
+public final class SlaveAdmission {
+    private final BrokerConfig config;
+    private final AccessRules rules;
+    private final AddressList listed;
+
+    public SlaveAdmission(BrokerConfig config, AccessRules rules) {
+        this.config = config;
+        this.rules = rules;
+        listed = AddressList.parse(config.get(ReplicationKeys.HA_ALLOW));
+    }
+
+    /**
+     * Checks a request that has passed the gate of the broker plane.
+     *
+     * @param members the addresses of the group's members that the sender may be
+     * @throws RequestFailed 16 with the remedy
+     */
+    public void check(Exchange exchange, Supplier<List<String>> members) {
+        Connection connection = exchange.connection();
+        if (connection.comesFrom(listed) || exchange.credential() != null) {
+            return;
+        }
+        String peer = Quoted.bounded(connection.peer());
+        if (!connection.comesFrom(PeerHosts.of(members.get()))) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    peer + " is not a registered slave of this group; if it connects from another address than it"
+                            + " registers, add that one to haAllow of the master");
+        }
+        boolean restricted = config.addresses(ServerKeys.BROKER_ALLOW) != null
+                || !config.names(ServerKeys.BROKER_CERTIFICATES).isEmpty();
+        if (!restricted && !rules.admits(PullMessage.SPEC, connection, exchange.command())) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    peer + " may not consume, so it may not replicate either; add it to haAllow or brokerAllow of the"
+                            + " master, or give the slave a peerAccessKey");
+        }
+    }
+
+    boolean isListed(InetAddress host) {
+        return PeerHosts.contains(listed, host);
+    }
+
+    /** Whether the access rules ask nothing that the classic HA protocol cannot show. */
+    boolean isOpenTo(InetAddress host) {
+        return Stream.of(ServerKeys.CLIENT_ALLOW, ServerKeys.BROKER_ALLOW).allMatch(key -> {
+                    AddressList allowed = config.addresses(key);
+                    return allowed == null || PeerHosts.contains(allowed, host);
+                })
+                && !config.get(ServerKeys.CLIENT_SIGNED)
+                && !config.get(ServerKeys.BROKER_SIGNED)
+                && config.names(ServerKeys.CLIENT_CERTIFICATES).isEmpty()
+                && config.names(ServerKeys.BROKER_CERTIFICATES).isEmpty()
+                && !config.get(ServerKeys.TLS_MODE).equalsIgnoreCase("enforcing");
+    }
+}

@@ -1,0 +1,81 @@
+package io.pharos.broker.replication.internal;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.group.Groups;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Interceptor;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Adapts pull responses to replication: which replica to pull from next, and offsets that a slave has not reached. */
+public record SlaveReads(
+        MessageStore store, Groups groups, BooleanSupplier enabled, Supplier<ReplicationStatus> status, Scheduler timer)
+        implements Interceptor {
+    private static final Duration LAG_PAUSE = Duration.ofMillis(200);
+
+    @Override
+    public CompletionStage<Reply> intercept(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        if (!enabled.getAsBoolean() && store.fenced().isEmpty()) {
+            return handler.get();
+        }
+        return handler.get().thenCompose(reply -> adapt((PullMessage) request, reply));
+    }
+
+    private CompletionStage<Reply> adapt(PullMessage pull, Reply reply) {
+        if (reply.code() == ResponseCode.PULL_OFFSET_MOVED && store.fenced().isPresent()) {
+            PullMessage.Answer answer = PullMessage.Answer.from(reply.ext());
+            if (pull.queueOffset() > answer.maxOffset()) {
+                // The consumer is ahead of this slave, not wrong. It retries at once, so the response waits.
+                ExtFields same =
+                        new PullMessage.Answer(0, pull.queueOffset(), answer.minOffset(), answer.maxOffset()).toExt();
+                CompletableFuture<Reply> later = new CompletableFuture<>();
+                Reply retry = new Reply(ResponseCode.PULL_RETRY_IMMEDIATELY, "the slave lags", same, Command.NO_BODY);
+                Scheduler.Cancellation unused = timer.schedule(LAG_PAUSE, () -> later.complete(retry));
+                return later;
+            }
+        }
+        return CompletableFuture.completedFuture(
+                reply.code() == ResponseCode.SUCCESS && enabled.getAsBoolean() ? suggestSlave(pull, reply) : reply);
+    }
+
+    private Reply suggestSlave(PullMessage pull, Reply reply) {
+        PullMessage.Answer answer = PullMessage.Answer.from(reply.ext());
+        GroupConfig group = groups.find(pull.consumerGroup());
+        ReplicationStatus now = status.get();
+        if (group == null
+                || (now.master() ? now.inSyncSlaves() == 0 : now.problem() != null)
+                || !isOnDisk(pull, answer)) {
+            return reply;
+        }
+        ExtFields.Builder ext = ExtFields.builder();
+        reply.ext()
+                .forEach((name, value) -> ext.put(
+                        name,
+                        name.equals("suggestWhichBrokerId")
+                                ? Long.toString(group.whichBrokerWhenConsumeSlowly())
+                                : value));
+        return new Reply(reply.code(), reply.remark(), ext.build(), reply.body(), reply.lent());
+    }
+
+    private boolean isOnDisk(PullMessage pull, PullMessage.Answer answer) {
+        try {
+            return answer.nextOffset() < answer.maxOffset()
+                    && !store.isInMemory(pull.topic(), pull.queueId(), answer.nextOffset() - 1);
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Brokers in controller mode, with one controller. */
+class FailoverTest {
+    @TempDir
+    private Path folder;
+
+    private GroupRig group;
+
+    @BeforeEach
+    void start() throws Exception {
+        group = new GroupRig(folder, true);
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    /** Replicas 1 to n, with the first as the master. */
+    private List<Broker> replicas(int count, String... settings) throws Exception {
+        List<Broker> all = new ArrayList<>();
+        for (int number = 1; number <= count; number++) {
+            Broker broker = group.start(number, settings);
+            all.add(broker);
+            String id = Integer.toString(number);
+            await().until(() -> group.info(broker).get("pharosReplicaId").equals(id));
+        }
+        group.awaitSlaves(all.get(0), count - 1);
+        for (Broker broker : all) {
+            await().untilAsserted(() -> assertThat(group.problem(broker)).isEmpty());
+        }
+        return all;
+    }
+
+    private Command elect(long id, boolean force) throws Exception {
+        return group.rig
+                .asking(group.controller(), new ElectMaster("b", id, force))
+                .get();
+    }
+
+    private boolean isMaster(Broker broker) throws Exception {
+        return group.info(broker).get("pharosRole").equals("master");
+    }
+
+    @Test
+    void electionByHandFailsNoSendAndKeepsTheOrder() throws Exception {
+        List<Broker> replicas = replicas(3);
+        Broker first = replicas.get(0);
+        List<String> sent = new ArrayList<>();
+        for (long target : new long[] {2, 3, 1}) {
+            CompletableFuture<Command> election =
+                    group.rig.asking(group.controller(), new ElectMaster("b", target, false));
+            for (int after = 0; after < 20; after += election.isDone() ? 1 : 0) {
+                sent.add("m" + sent.size());
+                Command response = group.send(first, sent.get(sent.size() - 1));
+                assertThat(response.code()).as(response.remark()).isZero();
+            }
+            assertThat(election.get().ext().get("masterBrokerId"))
+                    .as(election.get().remark())
+                    .isEqualTo(Long.toString(target));
+            await().until(() -> isMaster(replicas.get((int) target - 1)));
+        }
+        for (Broker replica : replicas) {
+            await().untilAsserted(() -> assertThat(group.bodies(replica)).isEqualTo(sent));
+        }
+    }
+
+    @Test
+    void stoppedMasterHandsOverTopicsOffsetsAndDelays() throws Exception {
+        List<Broker> replicas = replicas(3, "messageDelayLevel", "3s");
+        Broker first = replicas.get(0);
+        group.sendUntilStored(first, "now");
+        group.bodies(first);
+        group.rig.ask(first, new UpdateConsumerOffset("consumers", "T", 0, 1));
+        group.rig.send(first, "T", "later", "DELAY\u00011\u0002");
+
+        first.close();
+
+        Broker next = isMaster(replicas.get(1)) ? replicas.get(1) : replicas.get(2);
+        await().untilAsserted(() -> assertThat(group.bodies(next)).containsExactly("now", "later"));
+        assertThat(group.offset(next, "consumers")).isEqualTo(1);
+        group.sendUntilStored(next, "after");
+        Broker back = group.start(1);
+        await().untilAsserted(() -> assertThat(group.bodies(back)).containsExactly("now", "later", "after"));
+    }
+
+    @Test
+    void tooFewReplicasRefuseSendsWithTheReason() throws Exception {
+        List<Broker> replicas = replicas(2);
+        group.sendUntilStored(replicas.get(0), "kept");
+        replicas.get(1).close();
+        await().until(() -> !group.problem(replicas.get(0)).isEmpty());
+
+        Command refusal = group.send(replicas.get(0), "refused");
+
+        assertThat(refusal.code()).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertThat(refusal.remark()).contains("too few replicas: 1 in sync", "minInSyncReplicas is 2");
+        group.wipe(2);
+        group.start(2);
+        group.sendUntilStored(replicas.get(0), "again");
+        assertThat(group.bodies(replicas.get(0))).containsExactly("kept", "again");
+    }
+
+    @Test
+    void singleCopyGoesOnAloneIfAllowed() throws Exception {
+        List<Broker> replicas = replicas(2, "minInSyncReplicas", "1");
+        replicas.get(1).close();
+        group.sendUntilStored(replicas.get(0), "alone");
+        assertThat(group.bodies(replicas.get(0))).containsExactly("alone");
+    }
+
+    @Test
+    void healthyGroupServesWithoutTheControllerAndAgreesWithItAfterwards() throws Exception {
+        List<Broker> replicas = replicas(2);
+        group.stopNameServer();
+        assertThat(group.send(replicas.get(0), "without").code()).isZero();
+        assertThat(group.send(replicas.get(1), "relayed").code()).isZero();
+
+        group.startNameServer();
+
+        await().until(() -> elect(2, false).code() == 0);
+        assertThat(group.send(replicas.get(1), "after").code()).isZero();
+        assertThat(group.bodies(replicas.get(1))).containsExactly("without", "relayed", "after");
+    }
+
+    @Test
+    void copiedIdentityIsRefused() throws Exception {
+        List<Broker> replicas = replicas(2);
+        Path source = group.directory(2).resolve("replication");
+        Path copy = Files.createDirectories(group.directory(3).resolve("replication"));
+        try (Stream<Path> files = Files.list(source)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+
+        Broker twin = group.start(3);
+
+        await().untilAsserted(() -> assertThat(group.problem(twin))
+                .contains("runs at " + replicas.get(1).address(), "start it empty"));
+        assertThat(group.send(replicas.get(0), "unharmed").code()).isZero();
+    }
+
+    @Test
+    void replicaOutsideTheSetIsElectedOnlyByForce() throws Exception {
+        List<Broker> replicas = replicas(2, "minInSyncReplicas", "1");
+        group.sendUntilStored(replicas.get(0), "both");
+        replicas.get(1).close();
+        group.sendUntilStored(replicas.get(0), "lost");
+        replicas.get(0).close();
+        Broker stale = group.start(2, "minInSyncReplicas", "1");
+        await().until(() -> group.info(stale).get("pharosReplicaId").equals("2"));
+
+        assertThat(elect(2, false).remark()).contains("may lack acknowledged messages", "--force");
+        assertThat(elect(2, true).code()).isZero();
+        group.sendUntilStored(stale, "new");
+
+        Broker former = group.start(1, "minInSyncReplicas", "1");
+        await().untilAsserted(() -> assertThat(group.bodies(former)).containsExactly("both", "new"));
+    }
+
+    @Test
+    void storeOfASingleBrokerBecomesAGroup() throws Exception {
+        Broker single = group.start(1, "enableControllerMode", "false");
+        group.send(single, "old");
+        single.close();
+
+        List<Broker> replicas = replicas(2);
+
+        assertThat(elect(2, false).code()).isZero();
+        group.sendUntilStored(replicas.get(1), "new");
+        assertThat(group.bodies(replicas.get(1))).containsExactly("old", "new");
+    }
+}

@@ -1,0 +1,201 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.GetBrokerHaStatus;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.KvTable;
+import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A name server and the brokers of one group in this JVM, each with a port and a directory by its number. */
+final class GroupRig implements AutoCloseable {
+    final BrokerRig rig = new BrokerRig();
+    private final Path folder;
+    private final Map<Integer, Integer> ports = new HashMap<>();
+    private final int nameServerPort = TestPorts.reserve();
+    private final int controllerPort = TestPorts.reserve();
+    private final boolean controlled;
+    private NameServer nameServer;
+    private volatile long skippedMillis;
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMillis() {
+            return Clock.system().wallMillis() + skippedMillis;
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+    };
+
+    GroupRig(Path folder, boolean controlled) throws Exception {
+        this.folder = folder;
+        this.controlled = controlled;
+        startNameServer();
+    }
+
+    void startNameServer() throws Exception {
+        nameServer = NameServer.start(
+                NameServerConfig.reader()
+                        .flags(Map.of(
+                                "bindAddress",
+                                "127.0.0.1",
+                                "listenPort",
+                                Integer.toString(nameServerPort),
+                                "metricsPort",
+                                "-1",
+                                "dataDir",
+                                folder.resolve("nameserver").toString(),
+                                "enableControllerInNamesrv",
+                                Boolean.toString(controlled),
+                                "controllerDLegerPeers",
+                                "n0-" + controller(),
+                                "controllerDLegerSelfId",
+                                "n0",
+                                "controllerRaftPortOffset",
+                                "1"))
+                        .build(),
+                Clock.system());
+    }
+
+    /** Sets the brokers' wall clock ahead of the machine's. */
+    void setClockAhead(Duration time) {
+        skippedMillis = time.toMillis();
+    }
+
+    void stopNameServer() {
+        nameServer.close();
+    }
+
+    String controller() {
+        return "127.0.0.1:" + controllerPort;
+    }
+
+    Path directory(int number) {
+        return folder.resolve("broker" + number);
+    }
+
+    Broker start(int number, String... settings) throws Exception {
+        List<String> all = new ArrayList<>(List.of(
+                "listenPort", Integer.toString(ports.computeIfAbsent(number, first -> TestPorts.reserve())),
+                "namesrvAddr", "127.0.0.1:" + nameServerPort,
+                "metricsPort", "0",
+                "enableControllerMode", Boolean.toString(controlled),
+                "controllerAddr", controller(),
+                "controllerHeartBeatTimeoutMills", "30000",
+                "haMaxTimeSlaveNotCatchup", "30000",
+                "slaveTimeout", "30000",
+                "leaveRelaySeconds", "0"));
+        all.addAll(List.of(settings));
+        BrokerConfig config = BrokerRig.config(directory(number), all.toArray(String[]::new));
+        return rig.broker(config, BrokerThreads.start(config, clock));
+    }
+
+    Broker slave(int number, String... settings) throws Exception {
+        List<String> all = new ArrayList<>(List.of("brokerRole", "SLAVE", "brokerId", Integer.toString(number)));
+        all.addAll(List.of(settings));
+        return start(number, all.toArray(String[]::new));
+    }
+
+    void wipe(int number) throws IOException {
+        Files.move(directory(number), Files.createTempDirectory(folder, "wiped").resolve("store"));
+    }
+
+    Map<String, String> info(Broker broker) throws Exception {
+        return KvTable.decode(rig.ask(broker, new GetBrokerRuntimeInfo()).body())
+                .table();
+    }
+
+    String problem(Broker broker) throws Exception {
+        return info(broker).getOrDefault("pharosReplicationProblem", "");
+    }
+
+    String haStatus(Broker broker) throws Exception {
+        return StandardCharsets.UTF_8
+                .decode(rig.ask(broker, new GetBrokerHaStatus()).body())
+                .toString();
+    }
+
+    void awaitSlaves(Broker master, int count) {
+        await().untilAsserted(() ->
+                assertThat(haStatus(master)).contains("\"inSyncSlaveNums\":" + count + ",\"master\":true"));
+    }
+
+    void awaitCaughtUp(Broker master, Broker slave) {
+        await().untilAsserted(() -> {
+            assertThat(problem(slave)).isEmpty();
+            assertThat(info(slave).get("commitLogMaxOffset"))
+                    .isEqualTo(info(master).get("commitLogMaxOffset"));
+        });
+    }
+
+    Command send(Broker broker, String body) throws Exception {
+        return rig.send(broker, "T", body, "");
+    }
+
+    /** Sends until the broker accepts the message. */
+    void sendUntilStored(Broker broker, String body) {
+        await().untilAsserted(() -> {
+            Command response = send(broker, body);
+            assertThat(response.code()).as(response.remark()).isZero();
+        });
+    }
+
+    List<String> bodies(Broker broker) throws Exception {
+        List<String> all = new ArrayList<>();
+        for (long offset = 0; ; ) {
+            Command response = rig.ask(broker, BrokerRig.pull("T", offset, 0));
+            if (response.code() == ResponseCode.SUCCESS) {
+                all.addAll(BrokerRig.bodies(response));
+            } else if (response.code() != ResponseCode.PULL_OFFSET_MOVED) {
+                return all;
+            }
+            offset = PullMessage.Answer.from(response.ext()).nextOffset();
+        }
+    }
+
+    /** A group's offset in the first queue of the topic; -1 for none. */
+    long offset(Broker broker, String group) throws Exception {
+        Command response = rig.ask(broker, new QueryConsumerOffset(group, "T", 0, false));
+        return response.code() == 0
+                ? QueryConsumerOffset.Answer.from(response.ext()).offset()
+                : -1;
+    }
+
+    static String page(Broker broker, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create(broker.metricsUrl().orElseThrow() + path).toURL().openConnection();
+        int status = connection.getResponseCode();
+        try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            return status + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Override
+    public void close() {
+        nameServer.close();
+        rig.close();
+    }
+}

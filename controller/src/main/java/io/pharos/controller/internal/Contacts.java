@@ -1,0 +1,109 @@
+package io.pharos.controller.internal;
+
+import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What the leader has heard from the replicas of one group. It is not replicated. Runs on the controller's loop. */
+final class Contacts {
+    private static final long DEFAULT_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long FORGET_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final Map<String, Contact> byToken = new LinkedHashMap<>();
+
+    /** Incarnations whose address refuses connections. */
+    private final Set<Long> refusing = new HashSet<>();
+
+    /** Silence counts only from here: the start of the leadership, or the end of a pause. */
+    private long listeningSinceNanos;
+
+    /** A replica's latest heartbeat. */
+    static final class Contact {
+        final ReplicaHeartbeat heartbeat;
+        final long connectionId;
+        final long heardNanos;
+        final CompletableFuture<ReplicaHeartbeat.Answer> response = new CompletableFuture<>();
+
+        Contact(ReplicaHeartbeat heartbeat, long connectionId, long heardNanos) {
+            this.heartbeat = heartbeat;
+            this.connectionId = connectionId;
+            this.heardNanos = heardNanos;
+        }
+
+        ReplicaHeartbeat.Position position() {
+            return heartbeat.position();
+        }
+
+        Health health() {
+            return heartbeat.health();
+        }
+
+        long timeoutNanos() {
+            return Duration.ofMillis(heartbeat.identity().timeoutMillis()).toNanos();
+        }
+    }
+
+    Contacts(long listeningSinceNanos) {
+        this.listeningSinceNanos = listeningSinceNanos;
+    }
+
+    Collection<Contact> all() {
+        return byToken.values();
+    }
+
+    @Nullable
+    Contact byToken(String token) {
+        return byToken.get(token);
+    }
+
+    void put(Contact contact) {
+        byToken.put(contact.heartbeat.identity().token(), contact);
+        refusing.remove(contact.heartbeat.identity().incarnation());
+    }
+
+    void resumed(long nowNanos) {
+        listeningSinceNanos = nowNanos;
+    }
+
+    void refuses(Member member) {
+        refusing.add(member.incarnation());
+    }
+
+    void forgetOld(long nowNanos) {
+        byToken.values().removeIf(contact -> nowNanos - contact.heardNanos > FORGET_NANOS + contact.timeoutNanos());
+    }
+
+    private @Nullable Contact of(Member member) {
+        Contact contact = byToken.get(member.token());
+        return contact != null && contact.heartbeat.identity().incarnation() == member.incarnation() ? contact : null;
+    }
+
+    /** The heartbeat of a member that is known to be alive; otherwise null. */
+    @Nullable
+    Contact alive(Member member, long nowNanos) {
+        Contact contact = of(member);
+        return contact != null
+                        && !refusing.contains(member.incarnation())
+                        && nowNanos - contact.heardNanos <= contact.timeoutNanos()
+                ? contact
+                : null;
+    }
+
+    /** Whether a member is known to be dead. A new leader knows neither for a while. */
+    boolean isDead(Member member, long nowNanos) {
+        Contact contact = of(member);
+        long timeout = contact != null
+                ? contact.timeoutNanos()
+                : all().stream().mapToLong(Contact::timeoutNanos).max().orElse(DEFAULT_TIMEOUT_NANOS);
+        return refusing.contains(member.incarnation())
+                || (alive(member, nowNanos) == null && nowNanos - listeningSinceNanos > timeout);
+    }
+}

@@ -1,0 +1,44 @@
+package io.pharos.controller.internal;
+
+import io.pharos.server.config.ConfigKey;
+import io.pharos.server.config.ConfigKey.Use;
+import io.pharos.server.config.Settings;
+import java.util.List;
+
+/** The name server's keys for its controller. All but {@code controllerRaftPortOffset} are Apache RocketMQ's. */
+public final class ControllerKeys {
+    public static final ConfigKey<String> GROUP =
+            ConfigKey.text("controllerDLegerGroup", "group1", Use.START, "Name of the controllers' Raft group.");
+    public static final ConfigKey<String> PEERS = ConfigKey.text(
+            "controllerDLegerPeers",
+            "",
+            Use.START,
+            "All controllers, as n0-host:port;n1-host:port;n2-host:port. Brokers and tools use these ports.");
+    public static final ConfigKey<String> SELF_ID =
+            ConfigKey.text("controllerDLegerSelfId", "", Use.START, "This controller's id in controllerDLegerPeers.");
+    public static final ConfigKey<String> STORE_PATH = ConfigKey.path(
+            "controllerStorePath",
+            "",
+            "Directory of the controller's state; by default controller in the data directory.");
+    public static final ConfigKey<Long> RAFT_PORT_OFFSET = ConfigKey.number(
+            "controllerRaftPortOffset",
+            100,
+            1,
+            60_000,
+            Use.START,
+            "Each controller's Raft port is its port in controllerDLegerPeers plus this.");
+
+    public static final List<ConfigKey<?>> ALL = List.of(GROUP, PEERS, SELF_ID, STORE_PATH, RAFT_PORT_OFFSET);
+
+    private ControllerKeys() {}
+
+    /** What keeps a controller from starting with these settings, a sentence each. */
+    public static List<String> problems(Settings config) {
+        try {
+            var unused = Voters.of(config);
+            return List.of();
+        } catch (IllegalArgumentException invalid) {
+            return List.of(String.valueOf(invalid.getMessage()));
+        }
+    }
+}

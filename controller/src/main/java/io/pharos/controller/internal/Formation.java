@@ -1,0 +1,209 @@
+package io.pharos.controller.internal;
+
+import io.pharos.base.FileOps;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.VoterRequest;
+import io.pharos.protocol.internal.controller.VoterRequest.Operation;
+import io.pharos.server.internal.Peers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Decides how a voter enters the Raft group. One that has lost its directory has forgotten its votes and its log, so it
+ * must not vote until the others have removed it and added it again. A new group therefore forms only when all voters
+ * are present and empty. Runs on one thread, which it blocks; {@link #status} is thread-safe.
+ */
+final class Formation {
+    private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Voters voters;
+    private final Path directory;
+    private final Path joining;
+    private final Peers peers;
+    private final Launcher launcher;
+    private final long run = new SecureRandom().nextLong();
+    private final boolean recovering;
+    private volatile List<Long> founders = List.of();
+    private volatile @Nullable RaftNode node;
+    private volatile @Nullable String problem = "starting";
+    private boolean member;
+
+    @FunctionalInterface
+    interface Launcher {
+        RaftNode start(RaftNode.Start how) throws IOException;
+    }
+
+    Formation(Voters voters, Path directory, Peers peers, Launcher launcher) {
+        this.voters = voters;
+        this.directory = directory;
+        this.peers = peers;
+        this.launcher = launcher;
+        joining = directory.resolveSibling("joining");
+        recovering = RaftNode.hasState(voters, directory) && !Files.exists(joining);
+    }
+
+    @Nullable
+    RaftNode node() {
+        return node;
+    }
+
+    /** Why this voter does not take part, or disagrees with another; null if all is well. */
+    @Nullable
+    String problem() {
+        return problem;
+    }
+
+    VoterRequest.Status status() {
+        RaftNode running = node;
+        if (running == null && recovering) {
+            throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "the controller has not loaded its log yet");
+        }
+        return new VoterRequest.Status(voters.configuration(), run, running != null && running.hasEntries(), founders);
+    }
+
+    /** Takes the next step; true once this voter is a member. */
+    boolean step() {
+        try {
+            if (node == null && recovering) {
+                recover();
+            }
+            Map<String, VoterRequest.Status> others = askOthers();
+            if (node == null) {
+                enter(others);
+            }
+            if (!member && node != null) {
+                askLeader(Operation.ADD);
+                Files.delete(joining);
+                member = true;
+                LOG.info("controller has rejoined its group id=[{}]", voters.self());
+            }
+            problem = null;
+        } catch (IOException | RuntimeException failure) {
+            String reason = String.valueOf(failure.getMessage());
+            if (!reason.equals(problem)) {
+                LOG.atLevel(failure instanceof Waiting ? Level.INFO : Level.ERROR)
+                        .log("controller is not ready id=[{}] reason=[{}]", voters.self(), reason);
+            }
+            problem = reason;
+        }
+        return member;
+    }
+
+    private void recover() throws IOException {
+        try {
+            node = launcher.start(RaftNode.Start.RECOVER);
+            member = true;
+        } catch (IOException | RuntimeException failure) {
+            throw new IOException(
+                    "its state in " + directory + " cannot be loaded: " + failure
+                            + ". If the other controllers run, stop it, delete that directory and start it again",
+                    failure);
+        }
+    }
+
+    private Map<String, VoterRequest.Status> askOthers() throws IOException {
+        Map<String, VoterRequest.Status> others = new TreeMap<>();
+        for (String id : voters.others()) {
+            try {
+                Command response = peers.get(
+                        voters.address(id), new VoterRequest(Operation.STATUS, voters.self()), STATUS_TIMEOUT);
+                others.put(id, VoterRequest.Status.decode(response.body()));
+            } catch (Peers.Refused refused) {
+                if (refused.code() != ResponseCode.SYSTEM_BUSY) {
+                    throw refused;
+                }
+            } catch (IOException unreachable) {
+                LOG.debug("controller does not respond id=[{}]", id, unreachable);
+            }
+        }
+        for (Map.Entry<String, VoterRequest.Status> other : others.entrySet()) {
+            if (!other.getValue().configuration().equals(voters.configuration())) {
+                throw new IOException("the peer lists disagree: " + other.getKey() + " has ["
+                        + other.getValue().configuration() + "], this one [" + voters.configuration()
+                        + "]; give all the same controllerDLegerPeers");
+            }
+        }
+        return others;
+    }
+
+    private void enter(Map<String, VoterRequest.Status> others) throws IOException {
+        boolean founder =
+                others.values().stream().anyMatch(other -> other.founders().contains(run));
+        if (!founder && others.values().stream().anyMatch(VoterRequest.Status::formed)) {
+            join();
+        } else if (founder || others.size() == voters.others().size()) {
+            founders = founder
+                    ? List.of()
+                    : others.values().stream().map(VoterRequest.Status::run).toList();
+            clear();
+            Files.deleteIfExists(joining);
+            node = launcher.start(RaftNode.Start.FOUND);
+            member = true;
+        } else {
+            throw new Waiting("its directory is empty, and a new group needs all controllers; waiting for "
+                    + voters.others().stream()
+                            .filter(id -> !others.containsKey(id))
+                            .toList());
+        }
+    }
+
+    private void join() throws IOException {
+        if (!Files.exists(joining)) {
+            LOG.error(
+                    "controller has lost its state, and does not vote until the others add it again directory=[{}]",
+                    directory);
+            FileOps.system().writeAndSync(joining, new byte[0]);
+            FileOps.system().syncFolder(Objects.requireNonNull(joining.getParent(), "directory"));
+        }
+        askLeader(Operation.REMOVE);
+        clear();
+        node = launcher.start(RaftNode.Start.JOIN);
+    }
+
+    /** Moves away what an interrupted start, or another group, has left. */
+    private void clear() throws IOException {
+        if (Files.exists(directory)) {
+            Files.move(
+                    directory,
+                    directory.resolveSibling(directory.getFileName() + ".old-" + Long.toHexString(run)),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private void askLeader(Operation operation) throws IOException {
+        for (String id : voters.others()) {
+            try {
+                peers.get(voters.address(id), new VoterRequest(operation, voters.self()), CHANGE_TIMEOUT);
+                return;
+            } catch (IOException notLeader) {
+                LOG.debug("membership change not accepted by=[{}]", id, notLeader);
+            }
+        }
+        throw new IOException("it has lost its state, and the other controllers have no leader that could add it again;"
+                + " start all of them");
+    }
+
+    private static final class Waiting extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Waiting(String message) {
+            super(message);
+        }
+    }
+}

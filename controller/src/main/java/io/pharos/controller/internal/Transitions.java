@@ -1,0 +1,134 @@
+package io.pharos.controller.internal;
+
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of a group's state, as pure functions. */
+final class Transitions {
+    private Transitions() {}
+
+    static @Nullable Member memberOf(@Nullable GroupState group, Identity identity) {
+        return group == null
+                ? null
+                : group.members().stream()
+                        .filter(member -> member.token().equals(identity.token()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /**
+     * A new group. If the replica's log has epochs, the controller has lost this group and cannot know who has all
+     * messages: the master epoch then starts above 0, and only an operator can elect.
+     */
+    static GroupState create(Identity identity, long lastEpoch) {
+        return new GroupState(
+                identity.cluster(),
+                identity.group(),
+                identity.incarnation(),
+                1,
+                GroupState.NO_MASTER,
+                lastEpoch,
+                0,
+                identity.minInSync(),
+                List.of(newMember(1, identity)));
+    }
+
+    private static Member newMember(long id, Identity identity) {
+        return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false);
+    }
+
+    /** Adds a replica or takes its new incarnation. A restart ends a mastership. */
+    static GroupState register(GroupState group, Identity identity) {
+        List<Member> members = new ArrayList<>(group.members());
+        Member known = memberOf(group, identity);
+        if (known == null) {
+            long id = members.get(members.size() - 1).id() + 1;
+            // A replica that was wiped comes back at its address.
+            members.removeIf(member -> !member.inSync() && member.address().equals(identity.address()));
+            members.add(newMember(id, identity));
+            return group.withMembers(members, group.minInSync());
+        }
+        boolean unsure = known.unsure() || identity.intactSince() != known.incarnation();
+        members.set(
+                members.indexOf(known),
+                new Member(
+                        known.id(), known.token(), identity.address(), identity.incarnation(), known.inSync(), unsure));
+        return known.id() == group.masterId()
+                ? group.withMaster(GroupState.NO_MASTER, members)
+                : group.withMembers(members, group.minInSync());
+    }
+
+    /**
+     * Decides a master's proposal. A refusal also raises the set epoch, so that the master knows that no copy of the
+     * proposal can succeed later.
+     */
+    static GroupState alter(GroupState group, Map<Long, Long> proposed) {
+        List<Member> next = new ArrayList<>();
+        for (Member member : group.members()) {
+            Long incarnation = proposed.get(member.id());
+            if (incarnation == null) {
+                next.add(member.with(false, member.unsure()));
+            } else {
+                next.add(incarnation == member.incarnation() ? member.with(true, false) : member);
+            }
+        }
+        List<Long> set = next.stream().filter(Member::inSync).map(Member::id).toList();
+        boolean valid = set.containsAll(proposed.keySet())
+                && set.contains(group.masterId())
+                && set.size()
+                        >= Math.min(group.minInSync(), group.syncStateSet().size());
+        return group.withMembers(valid ? withoutReplaced(next) : group.members(), group.minInSync());
+    }
+
+    private static List<Member> withoutReplaced(List<Member> members) {
+        return members.stream()
+                .filter(old -> old.inSync()
+                        || members.stream()
+                                .noneMatch(m -> m.id() > old.id() && m.address().equals(old.address())))
+                .toList();
+    }
+
+    /** Elects a member of the set. Members that are gone leave it only while it stays at the minimum. */
+    static GroupState elect(GroupState group, long id, int minInSync, LongPredicate isGone) {
+        int size = group.syncStateSet().size();
+        List<Member> next = new ArrayList<>();
+        for (Member member : group.members()) {
+            if (member.id() == id) {
+                next.add(member.with(true, false));
+            } else if (member.inSync() && size > minInSync && isGone.test(member.id())) {
+                next.add(member.with(false, member.unsure()));
+                size--;
+            } else {
+                next.add(member);
+            }
+        }
+        return withMaster(group, id, group.masterEpoch() + 1, minInSync, next);
+    }
+
+    /** Makes a replica the master and the set's only member: the first election, or an operator's forced one. */
+    static GroupState appoint(GroupState group, long id, int minInSync, long highestEpoch) {
+        List<Member> next = group.members().stream()
+                .map(member -> member.with(member.id() == id, member.id() != id && member.unsure()))
+                .toList();
+        return withMaster(group, id, Math.max(group.masterEpoch(), highestEpoch) + 1, minInSync, next);
+    }
+
+    private static GroupState withMaster(GroupState group, long id, long epoch, int minInSync, List<Member> members) {
+        return new GroupState(
+                group.cluster(),
+                group.name(),
+                group.created(),
+                group.version() + 1,
+                id,
+                epoch,
+                group.setEpoch() + 1,
+                minInSync,
+                members);
+    }
+}

@@ -1,0 +1,70 @@
+package io.pharos.protocol.internal.controller;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.json.Json;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * CONTROLLER_ELECT_MASTER (1002): an operator moves the master role. Responses: 0 with {@link #reply}; 2007 from a
+ * controller that is not the leader; 2008 for an unknown group; 2012 if the replica cannot be elected.
+ *
+ * @param brokerId negative for the best member of the sync state set
+ * @param force an extension: also elect a replica that may lack confirmed messages
+ */
+public record ElectMaster(String brokerName, long brokerId, boolean force) implements Request {
+    public static final int UNKNOWN_GROUP = 2008;
+    public static final int FAILED = 2012;
+    public static final RequestSpec<ElectMaster> SPEC =
+            new RequestSpec<>(1002, "CONTROLLER_ELECT_MASTER", ElectMaster::decode);
+
+    private static ElectMaster decode(Command command) {
+        FieldReader fields = new FieldReader("CONTROLLER_ELECT_MASTER", command.ext());
+        return new ElectMaster(fields.text("brokerName"), fields.numberOr("brokerId", -1), fields.flag("force"));
+    }
+
+    @Override
+    public RequestSpec<ElectMaster> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put("brokerName", brokerName)
+                .put("brokerId", brokerId)
+                .put("force", force)
+                .build();
+    }
+
+    /** The fields {@code masterBrokerId}, {@code masterAddress}, {@code masterEpoch}, and the group's members. */
+    public static Reply reply(GroupState group) {
+        Member master = group.master();
+        SortedMap<Long, String> addresses = new TreeMap<>();
+        group.members().forEach(member -> addresses.put(member.id(), member.address()));
+        return Reply.ok(
+                ExtFields.builder()
+                        .put("masterBrokerId", group.masterId())
+                        .put("masterAddress", master == null ? null : master.address())
+                        .put("masterEpoch", group.masterEpoch())
+                        .put("syncStateSetEpoch", group.setEpoch())
+                        .build(),
+                Json.write(json -> {
+                    json.writeStartObject();
+                    json.writeStringField("cluster", group.cluster());
+                    json.writeStringField("brokerName", group.name());
+                    json.writeObjectFieldStart("brokerAddrs");
+                    for (Map.Entry<Long, String> member : addresses.entrySet()) {
+                        json.writeStringField(member.getKey().toString(), member.getValue());
+                    }
+                    json.writeEndObject();
+                    json.writeEndObject();
+                }));
+    }
+}

@@ -1,0 +1,87 @@
+package io.pharos.protocol.internal.controller;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.json.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * CONTROLLER_GET_SYNC_STATE_DATA (1006): the master and sync state set of broker groups. Unknown names are left out.
+ * Responses: 0 with {@link #encode}; 2007 from a controller that is not the leader.
+ */
+public record GetSyncStateData(List<String> brokerNames) implements Request {
+    private static final String WHAT = "sync state data";
+    public static final RequestSpec<GetSyncStateData> SPEC =
+            new RequestSpec<>(1006, "CONTROLLER_GET_SYNC_STATE_DATA", GetSyncStateData::decode);
+
+    private static GetSyncStateData decode(Command command) {
+        List<String> names = new ArrayList<>();
+        return !command.body().hasRemaining()
+                ? new GetSyncStateData(names)
+                : Json.read(WHAT, command.body(), json -> {
+                    Json.list(WHAT, json, name -> names.add(String.valueOf(Json.text(name))));
+                    return new GetSyncStateData(names);
+                });
+    }
+
+    @Override
+    public RequestSpec<GetSyncStateData> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(
+                Json.write(json -> json.writeArray(brokerNames.toArray(String[]::new), 0, brokerNames.size())));
+    }
+
+    /** A replica in the response. */
+    public record Replica(long id, String address, boolean inSync, boolean alive) {}
+
+    /** A group in the response. {@code masterId} is 0 if it has no master. */
+    public record Group(String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas) {}
+
+    public static byte[] encode(List<Group> groups) {
+        return Json.write(json -> {
+            json.writeStartObject();
+            json.writeObjectFieldStart("replicasInfoTable");
+            for (Group group : groups) {
+                json.writeObjectFieldStart(group.name);
+                for (Replica replica : group.replicas) {
+                    if (replica.id == group.masterId) {
+                        json.writeNumberField("masterBrokerId", replica.id);
+                        json.writeStringField("masterAddress", replica.address);
+                    }
+                }
+                json.writeNumberField("masterEpoch", group.masterEpoch);
+                json.writeNumberField("syncStateSetEpoch", group.setEpoch);
+                writeReplicas(json, "inSyncReplicas", group, true);
+                writeReplicas(json, "notInSyncReplicas", group, false);
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+            json.writeEndObject();
+        });
+    }
+
+    private static void writeReplicas(JsonGenerator json, String field, Group group, boolean inSync)
+            throws IOException {
+        json.writeArrayFieldStart(field);
+        for (Replica replica : group.replicas) {
+            if (replica.inSync == inSync) {
+                json.writeStartObject();
+                json.writeStringField("brokerName", group.name);
+                json.writeNumberField("brokerId", replica.id);
+                json.writeStringField("brokerAddress", replica.address);
+                json.writeBooleanField("alive", replica.alive);
+                json.writeEndObject();
+            }
+        }
+        json.writeEndArray();
+    }
+}

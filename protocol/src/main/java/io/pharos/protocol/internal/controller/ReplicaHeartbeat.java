@@ -1,0 +1,168 @@
+package io.pharos.protocol.internal.controller;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.Wire;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * REPLICA_HEARTBEAT (31090): registers a replica, keeps it alive and carries a master's proposal. The controller holds the
+ * response until the group changes, or for 400 ms. Responses: 0 with an {@link Answer}; 2007 from a controller that is
+ * not the leader; 16 for a copied identity.
+ *
+ * @param sequence orders the heartbeats of an incarnation
+ * @param seenVersion of the newest {@link GroupState} that the replica has
+ * @param proposal null for none
+ */
+public record ReplicaHeartbeat(
+        Identity identity,
+        long sequence,
+        long seenVersion,
+        Position position,
+        Health health,
+        @Nullable Proposal proposal)
+        implements Request {
+    public static final int NOT_LEADER = 2007;
+    public static final RequestSpec<ReplicaHeartbeat> SPEC = new RequestSpec<>(
+            31_090,
+            "REPLICA_HEARTBEAT",
+            command -> Wire.decode("REPLICA_HEARTBEAT", command.body(), ReplicaHeartbeat::read));
+
+    /**
+     * What stays the same while a broker runs.
+     *
+     * @param intactSince the previous incarnation if the log is exactly as that one closed it; otherwise 0
+     * @param timeoutMillis silence after which the replica counts as dead
+     */
+    public record Identity(
+            String cluster,
+            String group,
+            String token,
+            String address,
+            long incarnation,
+            long intactSince,
+            int minInSync,
+            int timeoutMillis) {}
+
+    /**
+     * How much of the log a replica has.
+     *
+     * @param knownEpoch it acknowledges nothing to masters before this epoch
+     * @param lastEpoch of its last record; 0 for none
+     */
+    public record Position(long knownEpoch, long lastEpoch, long end) {
+        public static final Comparator<Position> BY_LOG =
+                Comparator.comparingLong(Position::lastEpoch).thenComparingLong(Position::end);
+    }
+
+    /** Whether a replica can be, or stay, the master. */
+    public enum Health {
+        OK,
+        /** Its disk fails, or its log has diverged. */
+        FAILING,
+        /** A master that reaches too few slaves. */
+        ISOLATED,
+        /** A master that has stopped writing and waits for its successor. */
+        RESIGNING,
+        /** The broker is stopping. A master reports this only once it has stopped writing. */
+        LEAVING,
+        /** It never joins the sync state set. */
+        LEARNER
+    }
+
+    /**
+     * A change of the sync state set.
+     *
+     * @param members the new set: by id, the incarnation that has the confirm offset, or 0 to keep a member as it is
+     */
+    public record Proposal(long masterEpoch, long setEpoch, Map<Long, Long> members) {}
+
+    /**
+     * The response.
+     *
+     * @param id of the replica
+     * @param stepDown asks the master to resign, for an operator's election
+     */
+    public record Answer(long id, boolean stepDown, GroupState group) {
+        public byte[] encode() {
+            return Wire.encode(this, (self, out) -> {
+                out.writeLong(id);
+                out.writeBoolean(stepDown);
+                group.write(out);
+            });
+        }
+
+        public static Answer decode(ByteBuffer body) {
+            return Wire.decode(
+                    "REPLICA_HEARTBEAT response",
+                    body,
+                    in -> new Answer(in.readLong(), in.readBoolean(), GroupState.read(in)));
+        }
+    }
+
+    @Override
+    public RequestSpec<ReplicaHeartbeat> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Wire.encode(this, ReplicaHeartbeat::write));
+    }
+
+    private void write(DataOutput out) throws IOException {
+        for (String text : List.of(identity.cluster, identity.group, identity.token, identity.address)) {
+            out.writeUTF(text);
+        }
+        out.writeLong(identity.incarnation);
+        out.writeLong(identity.intactSince);
+        out.writeInt(identity.minInSync);
+        out.writeInt(identity.timeoutMillis);
+        for (long number : new long[] {sequence, seenVersion, position.knownEpoch, position.lastEpoch, position.end}) {
+            out.writeLong(number);
+        }
+        out.writeUTF(health.name());
+        out.writeBoolean(proposal != null);
+        if (proposal != null) {
+            out.writeLong(proposal.masterEpoch);
+            out.writeLong(proposal.setEpoch);
+            Wire.writeList(proposal.members.entrySet(), out, (member, to) -> {
+                to.writeLong(member.getKey());
+                to.writeLong(member.getValue());
+            });
+        }
+    }
+
+    private static ReplicaHeartbeat read(DataInputStream in) throws IOException {
+        return new ReplicaHeartbeat(
+                new Identity(
+                        in.readUTF(),
+                        in.readUTF(),
+                        in.readUTF(),
+                        in.readUTF(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readInt(),
+                        in.readInt()),
+                in.readLong(),
+                in.readLong(),
+                new Position(in.readLong(), in.readLong(), in.readLong()),
+                Health.valueOf(in.readUTF()),
+                in.readBoolean() ? new Proposal(in.readLong(), in.readLong(), readMembers(in)) : null);
+    }
+
+    private static Map<Long, Long> readMembers(DataInputStream in) throws IOException {
+        Map<Long, Long> members = new TreeMap<>();
+        Wire.readList(in, from -> Map.entry(from.readLong(), from.readLong()))
+                .forEach(member -> members.put(member.getKey(), member.getValue()));
+        return members;
+    }
+}

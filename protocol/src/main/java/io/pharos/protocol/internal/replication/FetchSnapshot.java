@@ -1,0 +1,64 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * FETCH_SNAPSHOT (31082): copies the master's state to a slave. Without a file name, the master takes a snapshot and
+ * responds with its {@link Manifest}. With one, it responds with a part of that file.
+ */
+public record FetchSnapshot(long session, String file, long position) implements Request {
+    public static final RequestSpec<FetchSnapshot> SPEC = new RequestSpec<>(
+            31_082,
+            "FETCH_SNAPSHOT",
+            command -> Wire.decode(
+                    "FETCH_SNAPSHOT",
+                    command.body(),
+                    in -> new FetchSnapshot(in.readLong(), in.readUTF(), in.readLong())));
+
+    @Override
+    public RequestSpec<FetchSnapshot> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
+            out.writeLong(session);
+            out.writeUTF(file);
+            out.writeLong(position);
+        }));
+    }
+
+    /** A name with a number: a file and its size, or a topic and an offset. */
+    public record Entry(String name, long value) {
+        public void write(DataOutput out) throws IOException {
+            out.writeUTF(name);
+            out.writeLong(value);
+        }
+
+        public static Entry read(DataInput in) throws IOException {
+            return new Entry(in.readUTF(), in.readLong());
+        }
+    }
+
+    /** The snapshot's log offset and its files. */
+    public record Manifest(long offset, List<Entry> files) {
+        public byte[] encode() {
+            return Wire.encode(this, (self, out) -> {
+                out.writeLong(offset);
+                Wire.writeList(files, out, Entry::write);
+            });
+        }
+
+        public static Manifest decode(ByteBuffer body) {
+            return Wire.decode(
+                    "snapshot manifest", body, in -> new Manifest(in.readLong(), Wire.readList(in, Entry::read)));
+        }
+    }
+}

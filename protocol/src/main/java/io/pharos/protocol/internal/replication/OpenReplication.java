@@ -1,0 +1,68 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * OPEN_REPLICATION (31080): a slave opens a session with its master. Responses: 0 with an {@link Answer}; 14 from a broker
+ * that is not the master of that epoch; 16 for an unknown slave or an id that is in use.
+ *
+ * @param epoch the master epoch that the slave knows; 0 with fixed roles
+ * @param learner whether the slave never joins the sync state set
+ */
+public record OpenReplication(String group, long id, String address, long incarnation, long epoch, boolean learner)
+        implements Request {
+    public static final RequestSpec<OpenReplication> SPEC = new RequestSpec<>(
+            31_080,
+            "OPEN_REPLICATION",
+            command -> Wire.decode(
+                    "OPEN_REPLICATION",
+                    command.body(),
+                    in -> new OpenReplication(
+                            in.readUTF(),
+                            in.readLong(),
+                            in.readUTF(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readBoolean())));
+
+    @Override
+    public RequestSpec<OpenReplication> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
+            out.writeUTF(group);
+            out.writeLong(id);
+            out.writeUTF(address);
+            out.writeLong(incarnation);
+            out.writeLong(epoch);
+            out.writeBoolean(learner);
+        }));
+    }
+
+    /** The session, and the master's log. */
+    public record Answer(long session, long start, long end, int segmentBytes, List<Epoch> epochs) {
+        public byte[] encode() {
+            return Wire.encode(this, (self, out) -> {
+                out.writeLong(session);
+                out.writeLong(start);
+                out.writeLong(end);
+                out.writeInt(segmentBytes);
+                Wire.writeList(epochs, out, Epoch::write);
+            });
+        }
+
+        public static Answer decode(ByteBuffer body) {
+            return Wire.decode(
+                    "OPEN_REPLICATION response",
+                    body,
+                    in -> new Answer(
+                            in.readLong(), in.readLong(), in.readLong(), in.readInt(), Wire.readList(in, Epoch::read)));
+        }
+    }
+}

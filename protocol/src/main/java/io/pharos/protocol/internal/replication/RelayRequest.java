@@ -1,0 +1,72 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.json.Json;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * RELAY_REQUEST (31083): a replica passes a client's request to the master, whose response it returns unchanged.
+ *
+ * @param replica id of the relaying broker
+ * @param peer the client's address
+ * @param certificateNames of the client's connection
+ */
+public record RelayRequest(long replica, String peer, List<String> certificateNames, Command command)
+        implements Request {
+    /** The response of a replica that is not the master. It has not served the request. */
+    public static final int NOT_MASTER = 2002;
+
+    public static final RequestSpec<RelayRequest> SPEC = new RequestSpec<>(
+            31_083, "RELAY_REQUEST", command -> Wire.decode("RELAY_REQUEST", command.body(), RelayRequest::read));
+
+    @Override
+    public RequestSpec<RelayRequest> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
+            out.writeLong(replica);
+            out.writeUTF(peer);
+            Wire.writeList(certificateNames, out, (name, to) -> to.writeUTF(name));
+            out.writeInt(command.code());
+            out.writeUTF(command.language().name());
+            out.writeInt(command.version());
+            out.writeInt(command.flags());
+            List<Map.Entry<String, String>> fields = new ArrayList<>();
+            command.ext().forEach((name, value) -> fields.add(Map.entry(name, value)));
+            Wire.writeList(fields, out, (field, to) -> {
+                to.writeUTF(field.getKey());
+                Wire.writeBytes(field.getValue().getBytes(StandardCharsets.UTF_8), to);
+            });
+            Wire.writeBytes(Json.bytes(command.body()), out);
+        }));
+    }
+
+    private static RelayRequest read(DataInputStream in) throws IOException {
+        long replica = in.readLong();
+        String peer = in.readUTF();
+        List<String> names = Wire.readList(in, DataInput::readUTF);
+        int code = in.readInt();
+        Language language = Language.valueOf(in.readUTF());
+        int version = in.readInt();
+        int flags = in.readInt();
+        ExtFields.Builder ext = ExtFields.builder();
+        Wire.readList(in, from -> ext.put(from.readUTF(), new String(Wire.readBytes(from), StandardCharsets.UTF_8)));
+        ByteBuffer body = ByteBuffer.wrap(Wire.readBytes(in));
+        return new RelayRequest(
+                replica, peer, names, new Command(code, language, version, 0, flags, null, ext.build(), body));
+    }
+}
