@@ -32,6 +32,16 @@ function columns(samples, series) {
 }
 
 /**
+ * At least a minute. For a single sample, uPlot would choose a range of days.
+ * @param {uPlot} plot
+ * @returns {uPlot.Range.MinMax}
+ */
+function timeRange({ data: [times] }) {
+    const end = times[times.length - 1] ?? Date.now() / 1000;
+    return [Math.min(times[0] ?? end, end - MIN_SECONDS), end];
+}
+
+/**
  * @param {HTMLElement} host
  * @param {Series[]} series
  * @returns {uPlot.Options}
@@ -48,7 +58,7 @@ function options(host, series) {
         padding: [8, 26, 0, 0],
         cursor: { y: false, drag: { x: false, y: false } },
         scales: {
-            x: { range: (_, min, max) => [Math.min(min, max - MIN_SECONDS), max] },
+            x: { range: timeRange },
             y: { range: (_, _min, max) => [0, Math.max(4, (max ?? 0) * 1.15)] },
         },
         axes: [
