@@ -124,6 +124,19 @@ class DeferredInteropTest {
     }
 
     @Test
+    void theSpringStarterUsesThemToo() {
+        Broker pharos = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(server);
+        createTopic(pharos, "Spring");
+        DeferredClient spring = lab.springClient(server.address());
+
+        spring.order("send");
+
+        pharos.awaiting("the messages")
+                .untilAsserted(() -> assertThat(spring.order("consumed"))
+                        .containsExactlyInAnyOrder("committed", "checked", "timed"));
+    }
+
+    @Test
     void aStoreChangesHandsWithPendingTimersAndHalfMessages() {
         Broker apache = lab.broker(spec).awaitRegistered(server);
         createTopic(apache, "T");

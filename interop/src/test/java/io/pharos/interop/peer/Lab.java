@@ -209,6 +209,23 @@ public final class Lab implements AutoCloseable {
         return keep(new DeferredClient(child), child::kill);
     }
 
+    /** A Spring Boot application on the client 5.5.0. See {@code SpringAgent} for its orders. */
+    public DeferredClient springClient(String nameServers) {
+        String spring = Stream.of(System.getProperty("java.class.path").split(":", -1))
+                .filter(jar -> jar.matches(".*/(rocketmq-spring|spring)-[^/]*\\.jar"))
+                .collect(Collectors.joining(":"));
+        ChildJvm child = ChildJvm.start(
+                new ChildJvm.Launch(
+                        List.of(),
+                        home("spring"),
+                        Release.V5_5_0.agentClasspath() + ":" + spring,
+                        Release.V5_5_0.options(),
+                        "io.pharos.interop.agent.SpringAgent",
+                        List.of(nameServers)),
+                false);
+        return keep(new DeferredClient(child), child::kill);
+    }
+
     /** A process for consumers of a release. */
     public Receiver receiver(Release release, String nameServers) {
         return receiver(release, List.of(), nameServers);
