@@ -128,9 +128,9 @@ final class DeferredMetrics {
         observe(delays, topic, delayMillis / 1_000.0);
     }
 
-    void timerDelivered(String topic) {
-        delivered.labelValues(labels(topic)).inc();
-        deliveredRate.events.increment();
+    void timerDelivered(String topic, long count) {
+        delivered.labelValues(labels(topic)).inc(count);
+        deliveredRate.events.add(count);
     }
 
     /** The rates that {@code mqadmin clusterList} shows. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,20 @@ class TimedMessageTest {
                 .containsEntry("TAGS", "paid")
                 .doesNotContainKey("REAL_TOPIC");
         await().until(() -> rig.stat(PENDING) == 0);
+    }
+
+    @Test
+    void timersThatTogetherExceedASegmentAreDeliveredInOrder() throws Exception {
+        String due = "TIMER_DELIVER_MS=" + (rig.now() + 3_600_000);
+        String[] bodies =
+                IntStream.range(0, 80).mapToObj(i -> i + "x".repeat(15_000)).toArray(String[]::new);
+        for (String body : bodies) {
+            rig.send(body, due);
+        }
+
+        rig.advance(Duration.ofHours(1));
+
+        rig.awaitBodies(TOPIC, bodies);
     }
 
     @Test

@@ -149,6 +149,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
         return inRange(() -> store.append(message, wait));
     }
 
+    @Override
+    public void appendAllUnapplied(List<Message> messages) {
+        var unused = inRange(() -> store.appendAll(messages, false));
+    }
+
     private CompletableFuture<Appended> inRange(Supplier<CompletableFuture<Appended>> append) {
         AppendedRanges.Range range = ranges.open(log::end);
         try {

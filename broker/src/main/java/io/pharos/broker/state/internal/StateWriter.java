@@ -2,6 +2,7 @@ package io.pharos.broker.state.internal;
 
 import io.pharos.protocol.message.Message;
 import io.pharos.store.Appended;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,6 +27,13 @@ public interface StateWriter {
      */
     default CompletableFuture<Appended> appendUnapplied(Message message, boolean wait) {
         return append(message, wait);
+    }
+
+    /** As {@link #appendUnapplied} without waiting, for messages of one queue. Stores them with one write. */
+    default void appendAllUnapplied(List<Message> messages) {
+        for (Message message : messages) {
+            CompletableFuture<Appended> unused = appendUnapplied(message, false);
+        }
     }
 
     /** Completes once all records that are in the log now have been applied. */

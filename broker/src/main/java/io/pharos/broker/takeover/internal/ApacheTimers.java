@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -82,11 +83,21 @@ public final class ApacheTimers {
         }
     }
 
+    /** A forced takeover leaves these timers to Apache RocketMQ. */
+    private static boolean hasPopCheckpoints(MessageStore store) throws IOException {
+        AtomicBoolean found = new AtomicBoolean();
+        replay(store, record -> {
+            String topic = MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC);
+            found.compareAndSet(false, topic != null && topic.startsWith("rmq_sys_"));
+        });
+        return found.get();
+    }
+
     /** Records that all of Apache RocketMQ's timers are finished, so that it does not deliver them again. */
     public static void retire(MessageStore store, long nowMillis) throws IOException {
         Path root = store.settings().root();
         long end = store.maxOffset(TimedMessages.APACHE_TOPIC, 0);
-        if (end == 0) {
+        if (end == 0 || hasPopCheckpoints(store)) {
             return;
         }
         // The deliveries must be durable first.

@@ -90,7 +90,9 @@ public final class TimedMessages {
 
     /** The record in a payload; null if it is corrupt. */
     static @Nullable MessageRecord decode(byte @Nullable [] payload) {
-        return payload == null ? null : MessageRecord.at(ByteBuffer.wrap(payload), 0, payload.length);
+        MessageRecord record = payload == null ? null : MessageRecord.at(ByteBuffer.wrap(payload), 0, payload.length);
+        // The copy has its own checksum, but the commit log may have been corrupt when it was made.
+        return record != null && record.bodyIsIntact() ? record : null;
     }
 
     /** A property of a record; empty if it is absent. */

@@ -11,15 +11,21 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.Appended;
+import io.pharos.store.QueueName;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,20 +43,20 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
     private final Parking parking;
     private final StateWriter state;
     private final Supplier<TimerSettings> settings;
-    private final Consumer<String> delivered;
+    private final ObjLongConsumer<String> delivered;
     private final LogLimiter noise;
 
     /**
      * Creates the work.
      *
-     * @param delivered receives the topic of each delivered message
+     * @param delivered receives the topic and the number of delivered messages
      */
     public TimerDelivery(
             TimerTable table,
             Parking parking,
             StateWriter state,
             Supplier<TimerSettings> settings,
-            Consumer<String> delivered,
+            ObjLongConsumer<String> delivered,
             LogLimiter noise) {
         this.table = table;
         this.parking = parking;
@@ -74,14 +80,25 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
         if (settings.get().paused()) {
             return nowMillis + MAX_SLEEP_MILLIS;
         }
-        Deque<TimerTable.Pending> due = new ArrayDeque<>(table.claimDue(nowMillis));
+        List<TimerTable.Pending> due = table.claimDue(nowMillis);
+        Set<TimerKey> unfinished =
+                due.stream().map(TimerTable.Pending::key).collect(Collectors.toCollection(HashSet::new));
         try {
-            while (!due.isEmpty()) {
-                deliver(due.getFirst());
-                due.removeFirst();
+            Map<QueueName, List<Delivery>> byQueue = new LinkedHashMap<>();
+            for (TimerTable.Pending timer : due) {
+                Message message = messageOf(timer);
+                if (message == null) {
+                    drop(timer.key(), "", timer.record() == null ? "its record is corrupt" : "its topic was deleted");
+                    unfinished.remove(timer.key());
+                } else {
+                    byQueue.computeIfAbsent(
+                                    new QueueName(message.topic(), message.queueId()), queue -> new ArrayList<>())
+                            .add(new Delivery(timer.key(), message));
+                }
             }
+            byQueue.values().forEach(batch -> deliver(batch, unfinished));
         } finally {
-            table.release(due.stream().map(TimerTable.Pending::key).toList());
+            table.release(unfinished);
         }
         long next = table.nextDueMillis();
         return next <= nowMillis
@@ -89,29 +106,39 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
                 : Math.min(Math.max(next, nowMillis + TICK_MILLIS), nowMillis + MAX_SLEEP_MILLIS);
     }
 
-    private void deliver(TimerTable.Pending timer) {
+    private record Delivery(TimerKey key, Message message) {}
+
+    /** Null if the record is corrupt or its topic was deleted. */
+    private @Nullable Message messageOf(TimerTable.Pending timer) {
         MessageRecord record = timer.record();
         if (record == null) {
-            drop(timer.key(), "", "its record is corrupt");
-            return;
+            return null;
         }
         Map<String, String> properties = Parking.properties(record);
         properties.put(MessageProperties.TIMER_DUE, Long.toString(timer.key().dueMillis()));
-        Message message = parking.unpark(
+        return parking.unpark(
                 record, properties, 0, Origin.TIMER.mark(timer.key().id()));
-        if (message == null) {
-            drop(timer.key(), "", "its topic was deleted");
-            return;
-        }
+    }
+
+    /** Appends the messages of one queue; one by one if the store refuses their content or their total size. */
+    private void deliver(List<Delivery> batch, Set<TimerKey> unfinished) {
+        Delivery first = batch.get(0);
         try {
-            CompletableFuture<Appended> unused = state.appendUnapplied(message, false);
-            delivered.accept(message.topic());
+            state.appendAllUnapplied(batch.stream().map(Delivery::message).toList());
         } catch (StoreRefused refused) {
             if (refused.reason() != StoreRefused.Reason.ILLEGAL) {
                 throw refused;
             }
-            drop(timer.key(), message.topic(), String.valueOf(refused.getMessage()));
+            if (batch.size() > 1) {
+                batch.forEach(single -> deliver(List.of(single), unfinished));
+            } else {
+                drop(first.key, first.message.topic(), String.valueOf(refused.getMessage()));
+                unfinished.remove(first.key);
+            }
+            return;
         }
+        batch.forEach(delivery -> unfinished.remove(delivery.key));
+        delivered.accept(first.message.topic(), batch.size());
     }
 
     private void drop(TimerKey key, String countedTopic, String reason) {
