@@ -164,6 +164,35 @@ public final class ConsumerBuilder {
         return consumer;
     }
 
+    /** Starts a consumer that receives and acknowledges single messages. Its group's settings decide about retries. */
+    public PopConsumer startPopping() {
+        return pop(ConsumerSettings.Mode.POLL);
+    }
+
+    /** As {@link #startPopping}, but a queue delivers nothing while the group holds a message of it. */
+    public PopConsumer startPoppingInOrder() {
+        return pop(ConsumerSettings.Mode.ORDERED);
+    }
+
+    private PopConsumer pop(ConsumerSettings.Mode mode) {
+        context.children().checkOpen();
+        Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
+        Arguments.require(!broadcast, "a pop consumer cannot broadcast; give each consumer its own group");
+        Arguments.require(maxRetries == null, "pop retries are a setting of the group; set its retryMaxTimes");
+        Arguments.require(
+                start == null || start == StartPosition.EARLIEST || start == StartPosition.LATEST,
+                "a pop consumer cannot start at a time; reset the group's offsets instead");
+        PopConsumer consumer = new PopConsumer(context, settings(mode));
+        try {
+            consumer.start(allowMissingTopics);
+        } catch (RuntimeException failure) {
+            consumer.close();
+            throw failure;
+        }
+        context.children().addConsumer(consumer, consumer::close);
+        return consumer;
+    }
+
     private PushConsumer push(ConsumerSettings.Mode mode, int defaultRetries, MessageListener listener) {
         Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
         Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");

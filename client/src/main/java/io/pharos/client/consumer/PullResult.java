@@ -57,7 +57,7 @@ record PullResult(boolean moved, PullMessage.Answer offsets, List<PulledMessage>
     }
 
     /** Brokers compare only the hashes of tags. */
-    private static boolean matches(MessageRecord record, Set<String> tags) {
+    static boolean matches(MessageRecord record, Set<String> tags) {
         if (tags.isEmpty()) {
             return true;
         }

@@ -1,0 +1,287 @@
+package io.pharos.client.consumer;
+
+import io.pharos.base.Scheduler;
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.PharosException;
+import io.pharos.client.error.UnavailableException;
+import io.pharos.client.internal.Arguments;
+import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.Route;
+import io.pharos.client.internal.Routes;
+import io.pharos.client.internal.Rpc;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
+import io.pharos.remoting.RequestTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Receives single messages from any queue, so a group can have more consumers than queues and needs no rebalancing. A
+ * received message is invisible to the rest of the group for a time, and is delivered again unless it is acknowledged.
+ * Thread-safe. Failures throw a {@link PharosException}.
+ */
+public final class PopConsumer implements AutoCloseable {
+    private static final long MAX_POLL_MILLIS = 15_000;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final ClientContext context;
+    private final ConsumerSettings settings;
+    private final Rpc rpc;
+    private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
+    private final List<Scheduler.Cancellation> watches = new ArrayList<>();
+    private final AtomicInteger rotation = new AtomicInteger();
+
+    /** The requests that wait for a message at a broker. They lease nothing, so they may outlive a receive call. */
+    private final Map<MessageQueue, CompletableFuture<?>> notifications = new ConcurrentHashMap<>();
+
+    /** Brokers that have just failed. They are tried last. */
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+    private volatile CompletableFuture<Void> routeChanged = new CompletableFuture<>();
+    private volatile boolean closed;
+
+    PopConsumer(ClientContext context, ConsumerSettings settings) {
+        this.context = context;
+        this.settings = settings;
+        rpc = context.network().open("pharos-consumer", RequestTable.builder().build(), address -> {});
+    }
+
+    /** Waits for the routes. */
+    void start(boolean allowMissingTopics) {
+        for (String topic : settings.topics()) {
+            watches.add(context.routes().watch(topic, route -> {
+                routes.put(topic, route);
+                CompletableFuture<Void> waiting = routeChanged;
+                routeChanged = new CompletableFuture<>();
+                waiting.complete(null);
+            }));
+        }
+        long began = context.clock().monotonicNanos();
+        for (String topic : settings.topics()) {
+            while (true) {
+                CompletableFuture<Void> changed = routeChanged;
+                Route route = routes.get(topic);
+                PharosException problem = route == null ? context.routes().unreachable() : route.problem(topic);
+                if (problem == null || (route != null && !route.exists() && allowMissingTopics)) {
+                    break;
+                }
+                Duration timeout = route == null ? context.startTimeout() : Routes.NEW_TOPIC_GRACE;
+                if (context.clock().monotonicNanos() - began > timeout.toNanos()) {
+                    throw problem;
+                }
+                context.routes().refresh(topic);
+                awaitAny(List.of(changed), RETRY_DELAY.toMillis());
+            }
+        }
+    }
+
+    /**
+     * Receives messages of one topic and broker.
+     *
+     * @param maxMessages 1 to 32
+     * @param invisibleTime for which the caller holds the messages
+     * @param wait how long to wait for a message; zero for not at all
+     * @return empty if none arrived in time
+     */
+    public List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait) {
+        Arguments.inRange("maxMessages", maxMessages, 1, PopMessage.MAX_MESSAGES);
+        long invisibleMillis = Arguments.duration("invisibleTime", invisibleTime).toMillis();
+        long waitNanos = wait.isZero() ? 0 : Arguments.duration("wait", wait).toNanos();
+        long deadline = context.clock().monotonicNanos() + waitNanos;
+        while (true) {
+            CompletableFuture<Void> changed = routeChanged;
+            checkOpen();
+            List<MessageQueue> sources = sources();
+            List<PharosException> failures = new ArrayList<>();
+            for (MessageQueue source : sources) {
+                try {
+                    List<PoppedMessage> messages = pop(source, maxMessages, invisibleMillis);
+                    failing.remove(source.brokerName());
+                    if (!messages.isEmpty()) {
+                        return messages;
+                    }
+                } catch (UnavailableException | BrokerException failure) {
+                    failing.add(source.brokerName());
+                    context.metrics().consumerRequestFailed(settings.group());
+                    context.routes().refresh(source.topic());
+                    failures.add(failure);
+                }
+            }
+            if (!failures.isEmpty() && failures.size() == sources.size()) {
+                throw failures.get(0);
+            }
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - context.clock().monotonicNanos());
+            if (leftMillis <= 0) {
+                return List.of();
+            }
+            List<CompletableFuture<?>> events = new ArrayList<>(List.of(changed));
+            sources.stream()
+                    .filter(source -> !failing.contains(source.brokerName()))
+                    .forEach(source -> events.add(notification(source)));
+            awaitAny(events, failures.isEmpty() ? leftMillis : Math.min(leftMillis, RETRY_DELAY.toMillis()));
+        }
+    }
+
+    /** Ends a message's delivery. Throws {@link BrokerException} with code 208 if its invisible time has ended. */
+    public void ack(PoppedMessage message) {
+        Futures.join(ackAsync(message));
+    }
+
+    /** As {@link #ack}. The future completes on a network thread, which must not be blocked. */
+    public CompletableFuture<Void> ackAsync(PoppedMessage message) {
+        return call(message, deliveryOf(message)).thenAccept(response -> {});
+    }
+
+    /** Sets when a message is delivered again, counted from now: later to keep working on it, or sooner to retry it. */
+    public void changeInvisibleTime(PoppedMessage message, Duration invisibleTime) {
+        long millis = invisibleTime.isZero()
+                ? 0
+                : Arguments.duration("invisibleTime", invisibleTime).toMillis();
+        Command response = Futures.join(call(message, new ChangeInvisibleTime(deliveryOf(message), millis, false)));
+        message.renew(ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt()));
+    }
+
+    /** Messages that were not acknowledged return to the group when their invisible time ends. */
+    @Override
+    public void close() {
+        closed = true;
+        watches.forEach(Scheduler.Cancellation::cancel);
+        routeChanged.complete(null);
+        rpc.close();
+        context.children().remove(this);
+    }
+
+    /** One for each topic and broker, starting with another each time. */
+    private List<MessageQueue> sources() {
+        List<MessageQueue> sources = routes.values().stream()
+                .flatMap(route -> route.readable().stream().filter(queue -> queue.queueId() == 0))
+                .collect(Collectors.toCollection(ArrayList::new));
+        int turn = rotation.incrementAndGet();
+        Collections.rotate(sources, turn);
+        // A broker that has failed still gets an occasional turn while the others are busy.
+        if (turn % PopMessage.MAX_MESSAGES >= sources.size()) {
+            sources.sort(Comparator.comparing(source -> failing.contains(source.brokerName())));
+        }
+        return sources;
+    }
+
+    private List<PoppedMessage> pop(MessageQueue source, int maxMessages, long invisibleMillis) {
+        Subscription subscription = Objects.requireNonNull(settings.subscriptions().get(source.topic()));
+        String address = masterOf(source.topic(), source.brokerName());
+        PopMessage request = new PopMessage(
+                settings.group(),
+                source.topic(),
+                -1,
+                maxMessages,
+                invisibleMillis,
+                0,
+                0,
+                settings.start() == StartPosition.EARLIEST,
+                subscription.expressionType(),
+                subscription.expression(),
+                settings.mode() == ConsumerSettings.Mode.ORDERED,
+                null);
+        Command response = Futures.join(rpc.call(address, request, context.requestTimeout()));
+        if (response.code() == PopCodes.POLLING_TIMEOUT) {
+            return List.of();
+        }
+        PopMessage.Answer answer = PopMessage.Answer.from(Rpc.checked(address, response).ext());
+        String topic = context.namespace().unwrap(source.topic());
+        List<PoppedMessage> messages = new ArrayList<>();
+        for (MessageRecord record : Records.of(response.body())) {
+            MessageQueue queue = new MessageQueue(topic, source.brokerName(), record.queueId());
+            PoppedMessage popped = new PoppedMessage(
+                    new PulledMessage(record, topic, queue, 0), source.topic(), answer.receipt(record, source.brokerName()));
+            if (PullResult.matches(record, subscription.tags())) {
+                messages.add(popped);
+            } else {
+                CompletableFuture<Void> unused = ackAsync(popped);
+            }
+        }
+        context.metrics().received(settings.group(), topic, messages.size());
+        return messages;
+    }
+
+    private CompletableFuture<?> notification(MessageQueue source) {
+        String address = masterOf(source.topic(), source.brokerName());
+        notifications.values().removeIf(CompletableFuture::isDone);
+        return notifications.computeIfAbsent(source, same -> rpc.callChecked(
+                        address,
+                        new PopNotification(
+                                settings.group(),
+                                source.topic(),
+                                -1,
+                                MAX_POLL_MILLIS,
+                                context.clock().wallMillis(),
+                                settings.mode() == ConsumerSettings.Mode.ORDERED,
+                                null),
+                        context.requestTimeout().plusMillis(MAX_POLL_MILLIS))
+                .handle((response, failure) -> failure == null && "true".equals(response.ext().get("hasMsg")))
+                .thenCompose(found -> found ? CompletableFuture.completedFuture(null) : pause()));
+    }
+
+    /** Keeps a broker that refuses to wait from being asked in a tight loop. */
+    private CompletableFuture<Void> pause() {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        Scheduler.Cancellation unused = context.scheduler().schedule(PAUSE, () -> elapsed.complete(null));
+        return elapsed;
+    }
+
+    private static void awaitAny(List<? extends CompletableFuture<?>> events, long millis) {
+        Futures.join(CompletableFuture.anyOf(events.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(Boolean.FALSE, millis, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Boolean.FALSE));
+    }
+
+    private AckMessage deliveryOf(PoppedMessage message) {
+        return AckMessage.of(settings.group(), message.wireTopic(), message.receipt());
+    }
+
+    private CompletableFuture<Command> call(PoppedMessage message, Request request) {
+        checkOpen();
+        String address = masterOf(message.wireTopic(), message.receipt().brokerName());
+        return rpc.callChecked(address, request, context.requestTimeout()).exceptionally(failure -> {
+            throw Futures.typed(failure);
+        });
+    }
+
+    private String masterOf(String topic, String brokerName) {
+        String address = routes.getOrDefault(topic, Route.MISSING).master(brokerName);
+        if (address == null) {
+            throw new UnavailableException(
+                    "broker [" + Quoted.bounded(brokerName) + "] of topic [" + topic + "] has no master; try again later",
+                    null);
+        }
+        return address;
+    }
+
+    private void checkOpen() {
+        if (closed) {
+            throw new IllegalStateException("the consumer is closed; create a new one");
+        }
+    }
+}

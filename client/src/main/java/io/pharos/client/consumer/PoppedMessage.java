@@ -1,0 +1,38 @@
+package io.pharos.client.consumer;
+
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.PopReceipt;
+
+/** A message that a {@link PopConsumer} holds until it is acknowledged, or its invisible time ends. Thread-safe. */
+public final class PoppedMessage {
+    private final ReceivedMessage message;
+    private final String wireTopic;
+    private volatile PopReceipt receipt;
+
+    PoppedMessage(ReceivedMessage message, String wireTopic, PopReceipt receipt) {
+        this.message = message;
+        this.wireTopic = wireTopic;
+        this.receipt = receipt;
+    }
+
+    public ReceivedMessage message() {
+        return message;
+    }
+
+    String wireTopic() {
+        return wireTopic;
+    }
+
+    PopReceipt receipt() {
+        return receipt;
+    }
+
+    void renew(PopReceipt next) {
+        receipt = next;
+    }
+
+    @Override
+    public String toString() {
+        return message.toString();
+    }
+}
