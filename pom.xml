@@ -22,6 +22,7 @@
     <module>nameserver</module>
     <module>broker</module>
     <module>client</module>
+    <module>grpc</module>
     <module>examples</module>
     <module>admin</module>
     <module>console</module>
@@ -29,6 +30,7 @@
     <module>dist</module>
     <module>interop/peers/rocketmq-4.9.7</module>
     <module>interop/peers/rocketmq-5.5.0</module>
+    <module>interop/peers/proxy-5.5.0</module>
     <module>interop</module>
     <module>bench</module>
   </modules>
@@ -53,6 +55,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
     <jazzer.version>0.26.0</jazzer.version>
@@ -74,6 +77,8 @@
     <playwright.version>1.64.0</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
     <ratis.version>3.3.0</ratis.version>
+    <rocketmq-client-java.version>5.2.2</rocketmq-client-java.version>
+    <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
     <slf4j.version>2.0.20</slf4j.version>
     <zstd.version>1.5.7-28</zstd.version>
   </properties>
@@ -100,6 +105,34 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.50.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.rocketmq</groupId>
+        <artifactId>rocketmq-proto</artifactId>
+        <version>${rocketmq-proto.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-grpc</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.pharos</groupId>

@@ -20,6 +20,10 @@
       <artifactId>pharos-broker</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-grpc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -15,6 +15,13 @@
       <groupId>io.pharos</groupId>
       <artifactId>pharos-client</artifactId>
     </dependency>
+    <!-- For GrpcQuickstart only. -->
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client-java</artifactId>
+      <version>${rocketmq-client-java.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

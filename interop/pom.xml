@@ -126,6 +126,26 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-peer-proxy-5.5.0</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Must be last: it bundles its own copies of the API's classes and of the compression libraries. -->
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client-java</artifactId>
+      <version>${rocketmq-client-java.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -4,7 +4,10 @@ import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerConfigReader;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.grpc.internal.GrpcPort;
 import io.pharos.server.config.InvalidConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +66,7 @@ final class BrokerCommand implements Callable<Integer> {
             run.print(config);
             return 0;
         }
-        Broker broker = run.start(SERVER, () -> Broker.start(config, Clock.system()));
+        Broker broker = run.start(SERVER, () -> start(config));
         if (broker == null) {
             return ServerRun.FAILED;
         }
@@ -95,5 +98,20 @@ final class BrokerCommand implements Callable<Integer> {
             reader.file(file);
         }
         return reader.flags(flags).remarks(warnings).build();
+    }
+
+    /** Starts a broker, with gRPC if its configuration names a port for that. */
+    static Broker start(BrokerConfig config) throws IOException {
+        Broker broker = Broker.start(config, Clock.system());
+        int grpcPort = config.whole(BrokerKeys.GRPC_SERVER_PORT);
+        if (grpcPort >= 0) {
+            try {
+                GrpcPort.open(broker.core(), grpcPort);
+            } catch (IOException failure) {
+                broker.close();
+                throw failure;
+            }
+        }
+        return broker;
     }
 }

@@ -91,9 +91,8 @@ final class StandaloneCommand implements Callable<Integer> {
         }
         String address = StandaloneConfig.localHost(config) + ":" + nameServer.port();
         BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(address));
-        Broker broker = brokerConfig == null
-                ? null
-                : run.start(BrokerCommand.SERVER, () -> Broker.start(brokerConfig, Clock.system()));
+        Broker broker =
+                brokerConfig == null ? null : run.start(BrokerCommand.SERVER, () -> BrokerCommand.start(brokerConfig));
         if (broker == null) {
             nameServer.close();
             return ServerRun.FAILED;
@@ -137,6 +136,7 @@ final class StandaloneCommand implements Callable<Integer> {
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("broker        " + broker.address());
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
+        out.println("  gRPC        " + StandaloneGrpc.open(broker));
         consoleUrl.ifPresent(url -> out.println("console       " + url));
         out.println("data          " + folder);
         out.println();

@@ -70,6 +70,8 @@ class ArchitectureTest {
                 .definedBy("io.pharos.broker..")
                 .layer("client")
                 .definedBy("io.pharos.client..")
+                .layer("grpc")
+                .definedBy("io.pharos.grpc..")
                 .layer("admin")
                 .definedBy("io.pharos.admin..")
                 .layer("console")
@@ -94,6 +96,8 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "server", "store")
                 .whereLayer("client")
                 .mayOnlyAccessLayers("base", "protocol", "remoting")
+                .whereLayer("grpc")
+                .mayOnlyAccessLayers("base", "protocol", "remoting", "server", "broker", "client")
                 .whereLayer("admin")
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "client")
                 .whereLayer("console")
@@ -140,10 +144,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyRemotingKnowsNetty() {
+    void onlyTheTransportsKnowNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.pharos.remoting..")
+                .resideOutsideOfPackages("io.pharos.remoting..", "io.pharos.grpc..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

@@ -50,7 +50,10 @@ class PopConsumerTest extends ClusterFixture {
                 .startPopping();
         CompletableFuture<List<PoppedMessage>> waiting =
                 CompletableFuture.supplyAsync(() -> consumer.receive(32, TIMEOUT, TIMEOUT));
-        await().until(() -> "1".equals(cluster.call(new PollingInfo("waiting", "Tagged", -1)).ext().get("pollingNum")));
+        await().until(() -> "1"
+                .equals(cluster.call(new PollingInfo("waiting", "Tagged", -1))
+                        .ext()
+                        .get("pollingNum")));
 
         producer.send(Message.of("Tagged", "no").withTag("other"));
         producer.send(Message.of("Tagged", "yes").withTag("wanted"));
@@ -75,7 +78,9 @@ class PopConsumerTest extends ClusterFixture {
                 .isInstanceOf(TopicNotFoundException.class);
         assertThatThrownBy(() -> client.consumer("g").subscribe("T").broadcast().startPopping())
                 .isInstanceOf(InvalidArgumentException.class);
-        PopConsumer invalid = client.consumer("g").subscribeWhere(cluster.topic("Sql", 1), "a >").startPopping();
+        PopConsumer invalid = client.consumer("g")
+                .subscribeWhere(cluster.topic("Sql", 1), "a >")
+                .startPopping();
         assertThatThrownBy(() -> invalid.receive(1, TIMEOUT, TIMEOUT)).isInstanceOf(BrokerException.class);
     }
 

@@ -109,7 +109,8 @@ public final class PopConsumer implements AutoCloseable {
      */
     public List<PoppedMessage> receive(int maxMessages, Duration invisibleTime, Duration wait) {
         Arguments.inRange("maxMessages", maxMessages, 1, PopMessage.MAX_MESSAGES);
-        long invisibleMillis = Arguments.duration("invisibleTime", invisibleTime).toMillis();
+        long invisibleMillis =
+                Arguments.duration("invisibleTime", invisibleTime).toMillis();
         long waitNanos = wait.isZero() ? 0 : Arguments.duration("wait", wait).toNanos();
         long deadline = context.clock().monotonicNanos() + waitNanos;
         while (true) {
@@ -134,7 +135,8 @@ public final class PopConsumer implements AutoCloseable {
             if (!failures.isEmpty() && failures.size() == sources.size()) {
                 throw failures.get(0);
             }
-            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - context.clock().monotonicNanos());
+            long leftMillis =
+                    TimeUnit.NANOSECONDS.toMillis(deadline - context.clock().monotonicNanos());
             if (leftMillis <= 0) {
                 return List.of();
             }
@@ -190,7 +192,8 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     private List<PoppedMessage> pop(MessageQueue source, int maxMessages, long invisibleMillis) {
-        Subscription subscription = Objects.requireNonNull(settings.subscriptions().get(source.topic()));
+        Subscription subscription =
+                Objects.requireNonNull(settings.subscriptions().get(source.topic()));
         String address = masterOf(source.topic(), source.brokerName());
         PopMessage request = new PopMessage(
                 settings.group(),
@@ -209,13 +212,16 @@ public final class PopConsumer implements AutoCloseable {
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
         }
-        PopMessage.Answer answer = PopMessage.Answer.from(Rpc.checked(address, response).ext());
+        PopMessage.Answer answer =
+                PopMessage.Answer.from(Rpc.checked(address, response).ext());
         String topic = context.namespace().unwrap(source.topic());
         List<PoppedMessage> messages = new ArrayList<>();
         for (MessageRecord record : Records.of(response.body())) {
             MessageQueue queue = new MessageQueue(topic, source.brokerName(), record.queueId());
             PoppedMessage popped = new PoppedMessage(
-                    new PulledMessage(record, topic, queue, 0), source.topic(), answer.receipt(record, source.brokerName()));
+                    new PulledMessage(record, topic, queue, 0),
+                    source.topic(),
+                    answer.receipt(record, source.brokerName()));
             if (PullResult.matches(record, subscription.tags())) {
                 messages.add(popped);
             } else {
@@ -229,19 +235,22 @@ public final class PopConsumer implements AutoCloseable {
     private CompletableFuture<?> notification(MessageQueue source) {
         String address = masterOf(source.topic(), source.brokerName());
         notifications.values().removeIf(CompletableFuture::isDone);
-        return notifications.computeIfAbsent(source, same -> rpc.callChecked(
-                        address,
-                        new PopNotification(
-                                settings.group(),
-                                source.topic(),
-                                -1,
-                                MAX_POLL_MILLIS,
-                                context.clock().wallMillis(),
-                                settings.mode() == ConsumerSettings.Mode.ORDERED,
-                                null),
-                        context.requestTimeout().plusMillis(MAX_POLL_MILLIS))
-                .handle((response, failure) -> failure == null && "true".equals(response.ext().get("hasMsg")))
-                .thenCompose(found -> found ? CompletableFuture.completedFuture(null) : pause()));
+        return notifications.computeIfAbsent(
+                source,
+                same -> rpc.callChecked(
+                                address,
+                                new PopNotification(
+                                        settings.group(),
+                                        source.topic(),
+                                        -1,
+                                        MAX_POLL_MILLIS,
+                                        context.clock().wallMillis(),
+                                        settings.mode() == ConsumerSettings.Mode.ORDERED,
+                                        null),
+                                context.requestTimeout().plusMillis(MAX_POLL_MILLIS))
+                        .handle((response, failure) ->
+                                failure == null && "true".equals(response.ext().get("hasMsg")))
+                        .thenCompose(found -> found ? CompletableFuture.completedFuture(null) : pause()));
     }
 
     /** Keeps a broker that refuses to wait from being asked in a tight loop. */
@@ -253,8 +262,8 @@ public final class PopConsumer implements AutoCloseable {
 
     private static void awaitAny(List<? extends CompletableFuture<?>> events, long millis) {
         Futures.join(CompletableFuture.anyOf(events.toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(Boolean.FALSE, millis, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Boolean.FALSE));
+                .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> false));
     }
 
     private AckMessage deliveryOf(PoppedMessage message) {
@@ -273,7 +282,8 @@ public final class PopConsumer implements AutoCloseable {
         String address = routes.getOrDefault(topic, Route.MISSING).master(brokerName);
         if (address == null) {
             throw new UnavailableException(
-                    "broker [" + Quoted.bounded(brokerName) + "] of topic [" + topic + "] has no master; try again later",
+                    "broker [" + Quoted.bounded(brokerName) + "] of topic [" + topic
+                            + "] has no master; try again later",
                     null);
         }
         return address;

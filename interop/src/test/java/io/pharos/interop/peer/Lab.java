@@ -93,8 +93,8 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Name server and broker as {@code ./pharos standalone} runs them; they are starting when this returns. */
-    public Standalone standalone() {
-        Standalone standalone = Standalone.start(home("standalone"), ownClasspath());
+    public Standalone standalone(String... options) {
+        Standalone standalone = Standalone.start(home("standalone"), ownClasspath(), List.of(options));
         return keep(standalone, standalone::close);
     }
 
@@ -245,7 +245,8 @@ public final class Lab implements AutoCloseable {
     /** What Pharos needs, and nothing that only its tests need. */
     private static String ownClasspath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.contains("rocketmq") && !entry.endsWith("test-classes"))
+                .filter(entry -> !entry.contains("rocketmq") || entry.contains("rocketmq-proto"))
+                .filter(entry -> !entry.endsWith("test-classes"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
@@ -257,7 +258,7 @@ public final class Lab implements AutoCloseable {
         return nameServer(NameServer.Kind.valueOf(System.getProperty("interop.subject", "PHAROS")), keys);
     }
 
-    private ChildJvm agent(String name, String mainClass, List<String> arguments) {
+    ChildJvm agent(String name, String mainClass, List<String> arguments) {
         return agent(home(name), mainClass, arguments);
     }
 
@@ -274,7 +275,7 @@ public final class Lab implements AutoCloseable {
         return ChildJvm.start(launch, false);
     }
 
-    private synchronized Path home(String name) {
+    synchronized Path home(String name) {
         started++;
         Path home = folder.resolve(started + "-" + name);
         try {
@@ -284,7 +285,7 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    private synchronized <T> T keep(T thing, Runnable ending) {
+    synchronized <T> T keep(T thing, Runnable ending) {
         endings.push(ending);
         return thing;
     }

@@ -31,7 +31,7 @@ public final class Standalone implements AutoCloseable {
         this.child = child;
     }
 
-    static Standalone start(Path home, String classpath) {
+    static Standalone start(Path home, String classpath, List<String> options) {
         try {
             Path lib = Files.createDirectories(home.resolve("app/target/pharos/lib"));
             int number = 0;
@@ -57,7 +57,8 @@ public final class Standalone implements AutoCloseable {
                     Integer.toString(TestPorts.reserve()),
                     "--data",
                     home.resolve("store").toString());
-            return new Standalone(ChildJvm.start(home, line, true));
+            return new Standalone(ChildJvm.start(
+                    home, Stream.concat(line.stream(), options.stream()).toList(), true));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare " + home, e);
         }
@@ -100,6 +101,11 @@ public final class Standalone implements AutoCloseable {
     /** Address of the broker, as it says it. */
     public String broker() {
         return address(BROKER);
+    }
+
+    /** The gRPC endpoint, or "off". */
+    public String grpc() {
+        return address(Pattern.compile("(?m)^  gRPC +(\\S+)"));
     }
 
     private String address(Pattern line) {

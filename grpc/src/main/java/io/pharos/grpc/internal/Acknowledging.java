@@ -1,0 +1,110 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.AckMessageEntry;
+import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.AckMessageResponse;
+import apache.rocketmq.v2.AckMessageResultEntry;
+import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
+import apache.rocketmq.v2.Status;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue. Thread-safe. */
+final class Acknowledging {
+    private static final long MAX_INVISIBLE_MILLIS = Duration.ofHours(12).toMillis();
+    private static final int MAX_ENTRIES = 4_096;
+
+    private final Brokers brokers;
+    private final ClientSessions sessions;
+    private final Statuses statuses;
+
+    Acknowledging(Brokers brokers, ClientSessions sessions, Statuses statuses) {
+        this.brokers = brokers;
+        this.sessions = sessions;
+        this.statuses = statuses;
+    }
+
+    static long invisibleMillis(com.google.protobuf.Duration duration, long minMillis) {
+        long millis = Resources.millis(duration);
+        if (millis < minMillis || millis > MAX_INVISIBLE_MILLIS) {
+            throw new ApiException(
+                    Code.ILLEGAL_INVISIBLE_TIME,
+                    "the invisible duration is " + millis + " ms; it must be from " + minMillis + " ms to 12 h");
+        }
+        return millis;
+    }
+
+    CompletableFuture<AckMessageResponse> ack(AckMessageRequest request, Caller caller) {
+        String group = Resources.group(request.getGroup());
+        String topic = Resources.topic(request.getTopic());
+        if (request.getEntriesCount() == 0 || request.getEntriesCount() > MAX_ENTRIES) {
+            throw new ApiException(Code.BAD_REQUEST, "a call must have 1 to " + MAX_ENTRIES + " entries");
+        }
+        AckMessageResponse.Builder response = AckMessageResponse.newBuilder();
+        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
+        for (AckMessageEntry entry : request.getEntriesList()) {
+            CompletableFuture<Status> status = CompletableFuture.completedFuture(entry.getReceiptHandle())
+                    .thenApply(handle -> take(group, topic, handle, caller))
+                    .thenCompose(receipt -> call(caller, receipt, receipt.ack()))
+                    .handle((reply, failure) -> statuses.of(failure));
+            all = all.thenAcceptBoth(
+                    status,
+                    (earlier, result) -> response.addEntries(AckMessageResultEntry.newBuilder()
+                            .setMessageId(entry.getMessageId())
+                            .setReceiptHandle(entry.getReceiptHandle())
+                            .setStatus(result)));
+        }
+        return all.thenApply(done -> response.setStatus(Statuses.ofAll(response.getEntriesList().stream()
+                        .map(AckMessageResultEntry::getStatus)
+                        .toList()))
+                .build());
+    }
+
+    CompletableFuture<ChangeInvisibleDurationResponse> change(ChangeInvisibleDurationRequest request, Caller caller) {
+        long millis = invisibleMillis(request.getInvisibleDuration(), 0);
+        Handles.Receipt receipt = take(
+                Resources.group(request.getGroup()),
+                Resources.topic(request.getTopic()),
+                request.getReceiptHandle(),
+                caller);
+        return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), millis, request.getSuspend()))
+                // The Java client adopts the handle of the response before it looks at the status.
+                .handle((reply, failure) -> ChangeInvisibleDurationResponse.newBuilder()
+                        .setStatus(statuses.of(failure))
+                        .setReceiptHandle(request.getReceiptHandle())
+                        .build());
+    }
+
+    /** The lease is extended first, which also proves that the client still holds the message. */
+    CompletableFuture<ForwardMessageToDeadLetterQueueResponse> deadLetter(
+            ForwardMessageToDeadLetterQueueRequest request, Caller caller) {
+        String group = Resources.group(request.getGroup());
+        Handles.Receipt receipt = take(group, Resources.topic(request.getTopic()), request.getReceiptHandle(), caller);
+        SendBack dead = new SendBack(receipt.physicalOffset(), group, -1, null, null, false, null);
+        return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), Renewals.LEASE_MILLIS, false))
+                .thenCompose(held -> call(caller, receipt, dead))
+                .thenCompose(stored -> call(caller, receipt, receipt.ack()))
+                .thenApply(acknowledged -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .build());
+    }
+
+    /** Parses a handle, and ends its automatic renewal. */
+    private Handles.Receipt take(String group, String topic, String handle, Caller caller) {
+        Handles.Receipt receipt = Handles.Receipt.parse(group, topic, handle);
+        sessions.stopRenewing(caller, handle);
+        return receipt;
+    }
+
+    private CompletableFuture<Reply> call(Caller caller, Handles.Receipt receipt, Request request) {
+        return brokers.call(caller, receipt.brokerName(), receipt.topic(), request);
+    }
+}

@@ -1,0 +1,88 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.TopicRoute;
+import io.pharos.remoting.Connection;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Sends a client's request to this broker in process, or forwards it to the master of another broker group. Thread-safe. */
+final class Brokers {
+    private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(3);
+
+    private final BrokerCore core;
+    private final String ownName;
+
+    Brokers(BrokerCore core) {
+        this.core = core;
+        ownName = core.config().get(BrokerKeys.BROKER_NAME);
+    }
+
+    String ownName() {
+        return ownName;
+    }
+
+    /** As {@link #call(Caller, String, String, Request, Duration)} for a request that does not wait. */
+    CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request) {
+        return call(caller, brokerName, topic, request, Duration.ZERO);
+    }
+
+    /**
+     * Fails with {@link RequestFailed} unless the response is a success. The caller must release a lent body.
+     *
+     * @param topic whose route names the broker
+     * @param wait how long the broker may hold the request
+     */
+    CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request, Duration wait) {
+        Request signed = caller.sign(request);
+        if (brokerName.equals(ownName)) {
+            return local(caller, signed, Language.OTHER);
+        }
+        return core.cluster()
+                .cachedRoute(topic)
+                .thenCompose(route ->
+                        core.cluster().call(masterOf(route, brokerName, topic), signed, wait.plus(FORWARD_TIMEOUT)))
+                .thenApply(response ->
+                        checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
+    }
+
+    /** Serves a signed request in this broker. */
+    CompletableFuture<Reply> local(Connection client, Request request, Language language) {
+        Command command = new Command(
+                request.spec().code(), language, Command.VERSION, 0, 0, null, request.toExt(), request.body());
+        return core.dispatch(client, command).toCompletableFuture().thenApply(Brokers::checked);
+    }
+
+    private static Reply checked(Reply reply) {
+        if (reply.code() != ResponseCode.SUCCESS) {
+            throw new RequestFailed(reply.code(), String.valueOf(reply.remark()));
+        }
+        return reply;
+    }
+
+    private static String masterOf(Optional<TopicRoute> route, String brokerName, String topic) {
+        return route.flatMap(known -> masterOf(known, brokerName))
+                .orElseThrow(() -> new ApiException(
+                        Code.INTERNAL_SERVER_ERROR,
+                        "the route of topic[" + Quoted.bounded(topic) + "] has no master of broker["
+                                + Quoted.bounded(brokerName) + "]; try again when that broker is back"));
+    }
+
+    static Optional<String> masterOf(TopicRoute route, String brokerName) {
+        return route.brokers().stream()
+                .filter(broker -> broker.brokerName().equals(brokerName))
+                .flatMap(broker -> Stream.ofNullable(broker.addresses().get(0L)))
+                .findFirst();
+    }
+}

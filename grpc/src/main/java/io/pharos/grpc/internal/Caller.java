@@ -1,0 +1,165 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import io.grpc.Metadata;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.Signatures;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.access.AddressList;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The client of one call, as the broker sees it. It is open until the call is cancelled. Thread-safe. */
+final class Caller implements Connection {
+    private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
+    private static final Metadata.Key<String> DATE = header("x-mq-date-time");
+    private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
+    private static final Pattern SIGNED =
+            Pattern.compile("Credential=([^,/\\s]+)\\S*?,.*Signature=((?:\\p{XDigit}{2})+)");
+    private static final int MAX_CLIENT_ID_CHARS = 255;
+
+    private final PeerConnection connection;
+    private final String clientId;
+    private final @Nullable String accessKey;
+    private final @Nullable Credential credential;
+    private volatile boolean cancelled;
+
+    Caller(PeerConnection connection, Metadata headers, BrokerCore core) {
+        this.connection = connection;
+        clientId = Objects.requireNonNullElse(headers.get(CLIENT_ID), "");
+        String authorization = headers.get(AUTHORIZATION);
+        Matcher signed = authorization == null ? null : SIGNED.matcher(authorization);
+        if (signed == null || !signed.find()) {
+            accessKey = null;
+            credential = null;
+            return;
+        }
+        accessKey = signed.group(1);
+        Credential known = core.credential(accessKey);
+        String date = headers.get(DATE);
+        credential = known != null
+                        && date != null
+                        && Signatures.isSignatureOf(date, HexFormat.of().parseHex(signed.group(2)), known)
+                ? known
+                : null;
+    }
+
+    /** The same client after its call has ended. */
+    private Caller(Caller call) {
+        connection = call.connection;
+        clientId = call.clientId;
+        accessKey = call.accessKey;
+        credential = call.credential;
+    }
+
+    private static Metadata.Key<String> header(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /** Applies the broker's access rules and rate limits. */
+    void admit(BrokerCore core) {
+        String limited = connection.peer().rateRefusal();
+        if (limited != null) {
+            throw new ApiException(Code.TOO_MANY_REQUESTS, limited);
+        }
+        ExtFields fields = credential != null
+                ? Signatures.signed(ExtFields.EMPTY, Command.NO_BODY, credential)
+                : ExtFields.builder().put(Signatures.ACCESS_KEY, accessKey).build();
+        try {
+            core.checkAccess(this, Command.request(HeartBeat.SPEC.code(), 0, fields, Command.NO_BODY));
+        } catch (RequestFailed refusal) {
+            throw new ApiException(Code.UNAUTHORIZED, refusal.remark().replace(HeartBeat.SPEC.name(), "call"));
+        }
+        if (clientId.isBlank() || clientId.length() > MAX_CLIENT_ID_CHARS) {
+            throw new ApiException(
+                    Code.CLIENT_ID_REQUIRED,
+                    "the header x-mq-client-id must have 1 to " + MAX_CLIENT_ID_CHARS + " characters");
+        }
+    }
+
+    /** A request with the client's verified credential, if it has one. */
+    Request sign(Request request) {
+        return credential == null ? request : new SignedRequest(request, credential);
+    }
+
+    String clientId() {
+        return clientId;
+    }
+
+    PeerConnection connection() {
+        return connection;
+    }
+
+    /** For work that outlives the call. */
+    Caller detached() {
+        return new Caller(this);
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    @Override
+    public long id() {
+        return connection.peer().id();
+    }
+
+    @Override
+    public String peer() {
+        return connection.peer().address();
+    }
+
+    @Override
+    public boolean comesFrom(AddressList allowed) {
+        return connection.peer().comesFrom(allowed);
+    }
+
+    @Override
+    public Set<String> certificateNames() {
+        return connection.peer().certificateNames();
+    }
+
+    @Override
+    public long heardNanos() {
+        return 0;
+    }
+
+    @Override
+    public void noticeLossWithin(Duration within) {
+        // HTTP/2 pings detect a lost peer.
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !cancelled;
+    }
+
+    @Override
+    public CompletableFuture<Command> call(Request request, Duration timeout) {
+        return CompletableFuture.failedFuture(new IOException("a gRPC call accepts no requests"));
+    }
+
+    @Override
+    public CompletableFuture<Void> notify(Request request) {
+        return CompletableFuture.failedFuture(new IOException("a gRPC call accepts no requests"));
+    }
+
+    @Override
+    public void close() {
+        cancel();
+    }
+}

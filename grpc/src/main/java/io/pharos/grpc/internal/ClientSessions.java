@@ -1,0 +1,131 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatResponse;
+import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The gRPC clients of a broker, by client id. Thread-safe. */
+final class ClientSessions {
+    private static final Duration SCAN_PERIOD = Duration.ofSeconds(1);
+    private static final int HEAP_PER_SESSION = 16_384;
+    private static final int HEAP_PER_RENEWAL = 2_048;
+
+    private final BrokerCore core;
+    private final Brokers brokers;
+    private final long maxSessions;
+    private final long maxRenewals;
+    private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
+    private final AtomicInteger renewals = new AtomicInteger();
+    private final Scheduler.Cancellation scanning;
+
+    ClientSessions(BrokerCore core, Brokers brokers, long heapBytes) {
+        this.core = core;
+        this.brokers = brokers;
+        maxSessions = heapBytes / HEAP_PER_SESSION;
+        maxRenewals = heapBytes / HEAP_PER_RENEWAL;
+        scanning = core.timer().every(SCAN_PERIOD, this::scan);
+        core.metrics().gauge("pharos_grpc_clients", "Client ids with a gRPC session.", sessions::size);
+    }
+
+    /** The caller's session, which is created if necessary. */
+    ClientSession of(Caller caller) {
+        ClientSession session = sessions.get(caller.clientId());
+        if (session != null && !session.isOpen()) {
+            end(caller.clientId(), session);
+            session = null;
+        }
+        if (session == null) {
+            if (sessions.size() >= maxSessions) {
+                throw new ApiException(
+                        Code.TOO_MANY_REQUESTS,
+                        "this broker serves at most " + maxSessions
+                                + " gRPC clients; share clients, or raise PHAROS_HEAP");
+            }
+            session = sessions.computeIfAbsent(
+                    caller.clientId(), id -> new ClientSession(core, brokers, caller, renewals));
+        }
+        session.heard(caller);
+        return session;
+    }
+
+    /** A consumer may hold no more messages than remain for all others. */
+    Renewals renewalsOf(Caller caller) {
+        Renewals own = of(caller).renewals();
+        if (own.size() >= maxRenewals - renewals.get()) {
+            throw new ApiException(
+                    Code.TOO_MANY_REQUESTS,
+                    "this push consumer holds " + own.size() + " messages, which is its limit; acknowledge them first");
+        }
+        return own;
+    }
+
+    void stopRenewing(Caller caller, String handle) {
+        ClientSession session = sessions.get(caller.clientId());
+        if (session != null) {
+            session.renewals().remove(handle);
+        }
+    }
+
+    /** Lets transaction checks for a topic reach a producer that did not declare it. */
+    void produces(Caller caller, String topic) {
+        ClientSession session = of(caller);
+        if (session.addProducerGroup(topic)) {
+            CompletableFuture<?> unused = session.heartbeat();
+        }
+    }
+
+    /** A heartbeat before the settings, as after a restart of the broker, succeeds too. */
+    CompletableFuture<HeartbeatResponse> heartbeat(Caller caller) {
+        ClientSession session = sessions.get(caller.clientId());
+        CompletableFuture<?> registered = CompletableFuture.completedFuture(null);
+        if (session != null) {
+            session.heard(caller);
+            registered = session.heartbeat();
+        }
+        return registered.thenApply(
+                done -> HeartbeatResponse.newBuilder().setStatus(Statuses.OK).build());
+    }
+
+    CompletableFuture<NotifyClientTerminationResponse> terminate(Caller caller) {
+        ClientSession session = sessions.get(caller.clientId());
+        if (session != null) {
+            // The client ends its stream itself; it would reopen one that the server ends.
+            session.forgetStream();
+            end(caller.clientId(), session);
+        }
+        return CompletableFuture.completedFuture(NotifyClientTerminationResponse.newBuilder()
+                .setStatus(Statuses.OK)
+                .build());
+    }
+
+    private void scan() {
+        long now = core.clock().monotonicNanos();
+        sessions.forEach((id, session) -> {
+            if (session.isGone(now)) {
+                end(id, session);
+            } else {
+                session.renewals().renewDue();
+            }
+        });
+    }
+
+    private void end(String id, ClientSession session) {
+        if (sessions.remove(id, session)) {
+            session.close();
+            session.renewals().releaseAll();
+        }
+    }
+
+    /** Ends all streams. Messages stay with their consumers, which can acknowledge them after a restart. */
+    void close() {
+        scanning.cancel();
+        sessions.values().forEach(ClientSession::close);
+    }
+}

@@ -1,0 +1,131 @@
+package io.pharos.grpc.internal;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.remoting.WorkerPool;
+import io.pharos.server.config.ServerKeys;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The gRPC server of one broker. Calls run on its event loops and never block. */
+final class GrpcServer {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
+
+    /** A push consumer of a FIFO group keeps one call open for each queue. */
+    private static final int MAX_CALLS_PER_CONNECTION = 4_096;
+
+    private static final int MAX_EVENT_LOOPS = 4;
+    private static final int HEAP_PART_FOR_CALLS = 4;
+    private static final long MAX_BYTES_OF_CALLS = 256L << 20;
+    private static final int FLOW_CONTROL_WINDOW = 4 << 20;
+    private static final int INFLATE_QUEUE = 1_000;
+    private static final long PING_AFTER_SECONDS = 20;
+    private static final long PING_TIMEOUT_SECONDS = 20;
+    private static final long MIN_CLIENT_PING_SECONDS = 5;
+    private static final long STOP_SECONDS = 2;
+
+    /**
+     * gRPC logs a stack trace for each misbehaving peer, and protobuf a warning that {@link RequestParser} deals with. The
+     * references keep the levels from being garbage collected.
+     */
+    private static final List<java.util.logging.Logger> LIBRARY_LOGS = List.of(
+            java.util.logging.Logger.getLogger("io.grpc"), java.util.logging.Logger.getLogger("com.google.protobuf"));
+
+    private final EventLoopGroup loops;
+    private final WorkerPool inflating = new WorkerPool("grpc-inflate", 1, INFLATE_QUEUE);
+    private final ClientSessions sessions;
+    private final Server server;
+
+    /** A listening socket that is bound already. */
+    private static final class BoundChannel extends NioServerSocketChannel {
+        private volatile boolean started;
+
+        BoundChannel(ServerSocketChannel socket) {
+            super(socket);
+        }
+
+        @Override
+        protected void doBind(SocketAddress address) {
+            started = true;
+        }
+
+        @Override
+        public boolean isActive() {
+            return started && super.isActive();
+        }
+    }
+
+    GrpcServer(BrokerCore core, ServerSocketChannel socket) throws IOException {
+        LIBRARY_LOGS.forEach(log -> log.setLevel(Level.SEVERE));
+        BrokerConfig config = core.config();
+        int threads = config.whole(ServerKeys.EVENT_LOOP_THREADS);
+        loops = new MultiThreadIoEventLoopGroup(
+                threads > 0
+                        ? threads
+                        : Math.max(
+                                1,
+                                Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
+                new DefaultThreadFactory("grpc", true),
+                NioIoHandler.newFactory());
+        long heap = Runtime.getRuntime().maxMemory();
+        int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
+        Brokers brokers = new Brokers(core);
+        sessions = new ClientSessions(core, brokers, heap);
+        Duration idle = Duration.ofSeconds(config.get(ServerKeys.IDLE_SECONDS));
+        server = NettyServerBuilder.forAddress(socket.getLocalAddress())
+                .channelFactory(() -> new BoundChannel(socket))
+                .bossEventLoopGroup(loops)
+                .workerEventLoopGroup(loops)
+                .protocolNegotiator(new Negotiator(core.portGuard()))
+                .directExecutor()
+                .maxInboundMessageSize(maxRequestBytes)
+                .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+                .flowControlWindow(FLOW_CONTROL_WINDOW)
+                .keepAliveTime(PING_AFTER_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveTime(MIN_CLIENT_PING_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .maxConnectionIdle(idle.toSeconds(), TimeUnit.SECONDS)
+                .addStreamTracerFactory(new CallMemory.Budget(
+                        Math.max(Math.min(heap / HEAP_PART_FOR_CALLS, MAX_BYTES_OF_CALLS), 3L * maxRequestBytes)))
+                .addService(new MessagingApi(core, brokers, sessions, inflating).definition())
+                .build();
+        try {
+            server.start();
+        } catch (IOException | RuntimeException failure) {
+            close();
+            throw failure;
+        }
+        LOG.info("serving gRPC port=[{}]", server.getPort());
+    }
+
+    /** Lets running calls finish for a moment, then closes all connections. */
+    void close() {
+        server.shutdown();
+        sessions.close();
+        try {
+            if (!server.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+                server.shutdownNow();
+            }
+        } catch (InterruptedException interrupted) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        inflating.close();
+        loops.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}

@@ -1,0 +1,118 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Digest;
+import apache.rocketmq.v2.DigestType;
+import apache.rocketmq.v2.Encoding;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.Resource;
+import apache.rocketmq.v2.SystemProperties;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.pharos.client.internal.BodyCodec;
+import io.pharos.protocol.json.Json;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.Names;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Converts stored records into the API's messages. */
+final class OutgoingMessages {
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private OutgoingMessages() {}
+
+    static boolean isCompressed(MessageRecord record) {
+        return (record.sysFlag() & SysFlag.COMPRESSED) != 0;
+    }
+
+    /** The message owns its bytes. */
+    static Message.Builder of(MessageRecord record, Resource topic) {
+        Message.Builder message = Message.newBuilder().setTopic(topic);
+        SystemProperties.Builder system = message.getSystemPropertiesBuilder()
+                .setMessageType(MessageType.NORMAL)
+                .setBornTimestamp(Resources.timestamp(record.bornMillis()))
+                .setStoreTimestamp(Resources.timestamp(record.storeMillis()))
+                .setStoreHost(record.storeHost().toString())
+                .setQueueId(record.queueId())
+                .setQueueOffset(record.queueOffset())
+                .setDeliveryAttempt(record.reconsumeTimes() + 1);
+        Map<String, String> properties = MessageProperties.parse(record.properties());
+        properties.forEach((name, value) -> {
+            if (ReservedProperties.isHidden(name)) {
+                setSystemProperty(system, name, value);
+            } else {
+                message.putUserProperties(name, value);
+            }
+        });
+        if (system.getMessageId().isEmpty()) {
+            system.setMessageId(MessageId.text(record.storeHost(), record.physicalOffset()));
+        }
+        if (system.getBornHost().isEmpty()) {
+            system.setBornHost(record.bornHost().address());
+        }
+        if (record.topic().startsWith(Names.DEAD_LETTERS)) {
+            system.getDeadLetterQueueBuilder()
+                    .setTopic(properties.getOrDefault(MessageProperties.RETRY_TOPIC, ""))
+                    .setMessageId(system.getMessageId());
+        }
+        setBody(message, record);
+        return message;
+    }
+
+    private static void setSystemProperty(SystemProperties.Builder system, String name, String value) {
+        switch (name) {
+            case MessageProperties.UNIQUE_KEY -> system.setMessageId(value);
+            case MessageProperties.TAGS -> system.setTag(value);
+            case MessageProperties.KEYS ->
+                Stream.of(value.split(" ", -1)).filter(key -> !key.isEmpty()).forEach(system::addKeys);
+            case ReservedProperties.BORN_HOST -> system.setBornHost(value);
+            case ReservedProperties.TRACE_CONTEXT -> system.setTraceContext(value);
+            case ReservedProperties.MESSAGE_GROUP ->
+                system.setMessageGroup(value).setMessageType(MessageType.FIFO);
+            case MessageProperties.HALF -> system.setMessageType(MessageType.TRANSACTION);
+            case MessageProperties.TIMER_DELIVER_MILLIS, MessageProperties.TIMER_DUE -> {
+                Long due = Longs.tryParse(value);
+                if (due != null && !system.hasDeliveryTimestamp()) {
+                    system.setDeliveryTimestamp(Resources.timestamp(due)).setMessageType(MessageType.DELAY);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Clients agree neither on compression formats nor on the text of a CRC32, so bodies are inflated and use MD5. */
+    private static void setBody(Message.Builder message, MessageRecord record) {
+        byte[] body = Json.bytes(record.body());
+        Encoding encoding = Encoding.IDENTITY;
+        if (isCompressed(record)) {
+            try {
+                body = BodyCodec.decompress(record.sysFlag(), body);
+            } catch (IOException corrupt) {
+                // The client fails to inflate it too, and treats the message as corrupt.
+                encoding = Encoding.GZIP;
+            }
+        }
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(body);
+        message.setBody(bytes)
+                .getSystemPropertiesBuilder()
+                .setBodyEncoding(encoding)
+                .setBodyDigest(Digest.newBuilder().setType(DigestType.MD5).setChecksum(md5(body)));
+    }
+
+    private static String md5(byte[] body) {
+        try {
+            return HEX.formatHex(MessageDigest.getInstance("MD5").digest(body));
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every JDK has MD5", missing);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.EndTransactionRequest;
+import apache.rocketmq.v2.EndTransactionResponse;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.RecallMessageRequest;
+import apache.rocketmq.v2.RecallMessageResponse;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.SendResultEntry;
+import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.TransactionSource;
+import com.google.common.hash.Hashing;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.RecallHandle;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.TopicRoute;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** SendMessage, EndTransaction and RecallMessage. Thread-safe. */
+final class Producing {
+    private static final int MAX_MESSAGES_PER_CALL = 4_096;
+
+    private final BrokerCore core;
+    private final Brokers brokers;
+    private final ClientSessions sessions;
+    private final Statuses statuses;
+
+    Producing(BrokerCore core, Brokers brokers, ClientSessions sessions, Statuses statuses) {
+        this.core = core;
+        this.brokers = brokers;
+        this.sessions = sessions;
+        this.statuses = statuses;
+    }
+
+    /** Nothing is stored unless all messages are valid. */
+    CompletableFuture<SendMessageResponse> send(SendMessageRequest request, Caller caller) {
+        if (request.getMessagesCount() == 0 || request.getMessagesCount() > MAX_MESSAGES_PER_CALL) {
+            throw new ApiException(
+                    Code.MESSAGE_CORRUPTED, "a call must have 1 to " + MAX_MESSAGES_PER_CALL + " messages");
+        }
+        String topic = Resources.topic(request.getMessages(0).getTopic());
+        TopicConfig own = core.topic(topic);
+        long maxBodyBytes = core.config().get(BrokerKeys.MAX_MESSAGE_SIZE);
+        List<IncomingMessage> messages = new ArrayList<>(request.getMessagesCount());
+        boolean needsRoute = own == null;
+        for (Message message : request.getMessagesList()) {
+            if (!message.getTopic().getName().equals(topic)) {
+                throw new ApiException(Code.MESSAGE_CORRUPTED, "the messages of one call must have the same topic");
+            }
+            IncomingMessage checked = IncomingMessage.of(message, maxBodyBytes);
+            checkType(checked.type(), own);
+            if (checked.type() == MessageType.TRANSACTION) {
+                sessions.produces(caller, topic);
+            }
+            needsRoute |= checked.type() == MessageType.FIFO;
+            messages.add(checked);
+        }
+        return needsRoute
+                ? core.cluster().cachedRoute(topic).thenCompose(route -> send(messages, caller, own, route))
+                : send(messages, caller, own, Optional.empty());
+    }
+
+    private static void checkType(MessageType type, @Nullable TopicConfig topic) {
+        if (topic == null) {
+            return;
+        }
+        if (topic.name().startsWith(Names.RETRY) || topic.name().startsWith("rmq_sys_")) {
+            throw new ApiException(Code.ILLEGAL_TOPIC, "topic[" + topic.name() + "] is a system topic");
+        }
+        List<MessageType> accepted = Routes.acceptedTypes(topic.attributes().getOrDefault("message.type", ""));
+        if (!accepted.contains(type)) {
+            throw new ApiException(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "topic[" + topic.name() + "] accepts " + accepted + " messages, not " + type
+                            + "; use another topic, or change its attribute message.type");
+        }
+    }
+
+    private CompletableFuture<SendMessageResponse> send(
+            List<IncomingMessage> messages, Caller caller, @Nullable TopicConfig own, Optional<TopicRoute> route) {
+        List<MessageQueue> targets =
+                messages.stream().map(message -> target(message, own, route)).toList();
+        SendMessageResponse.Builder response = SendMessageResponse.newBuilder();
+        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
+        for (int i = 0; i < messages.size(); i++) {
+            IncomingMessage message = messages.get(i);
+            MessageQueue target = targets.get(i);
+            // A FIFO message must not overtake an earlier one of the call.
+            CompletableFuture<SendResultEntry> stored = message.type() == MessageType.FIFO
+                    ? all.thenCompose(earlier -> store(message, target, caller))
+                    : store(message, target, caller);
+            all = all.thenAcceptBoth(stored, (earlier, entry) -> response.addEntries(entry));
+        }
+        return all.thenApply(done -> response.setStatus(Statuses.ofAll(response.getEntriesList().stream()
+                        .map(SendResultEntry::getStatus)
+                        .toList()))
+                .build());
+    }
+
+    /**
+     * The queue id of the request is ignored, because clients hash message groups differently. This is the formula of Apache
+     * RocketMQ's proxy, so order holds across languages and across a migration.
+     */
+    private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
+        String topic = message.message().getTopic().getName();
+        boolean fifo = message.type() == MessageType.FIFO;
+        if (own != null && !fifo) {
+            return new MessageQueue(topic, brokers.ownName(), -1);
+        }
+        List<QueueData> writable = route.stream()
+                .flatMap(known -> known.queues().stream()
+                        .filter(queues -> (queues.permission() & Permission.WRITE) != 0
+                                && Brokers.masterOf(known, queues.brokerName()).isPresent()))
+                .sorted(Comparator.comparing(QueueData::brokerName))
+                .toList();
+        if (own != null && !core.cluster().hasNameServers()) {
+            writable = List.of(new QueueData(brokers.ownName(), 0, own.writeQueues(), own.permission(), 0));
+        }
+        int count = writable.stream().mapToInt(QueueData::writeQueues).sum();
+        if (count == 0) {
+            throw route.isEmpty()
+                    ? new ApiException(Code.TOPIC_NOT_FOUND, "topic[" + topic + "] has no route; create it first")
+                    : new ApiException(Code.FORBIDDEN, "topic[" + topic + "] has no writable queue");
+        }
+        int index = fifo
+                ? Hashing.consistentHash(
+                        message.message()
+                                .getSystemProperties()
+                                .getMessageGroup()
+                                .hashCode(),
+                        count)
+                : ThreadLocalRandom.current().nextInt(count);
+        int broker = 0;
+        while (index >= writable.get(broker).writeQueues()) {
+            index -= writable.get(broker++).writeQueues();
+        }
+        return new MessageQueue(topic, writable.get(broker).brokerName(), index);
+    }
+
+    private CompletableFuture<SendResultEntry> store(IncomingMessage message, MessageQueue target, Caller caller) {
+        SendMessage request = message.toRequest(target.queueId(), core.clock().wallMillis());
+        SendResultEntry.Builder entry = SendResultEntry.newBuilder()
+                .setMessageId(message.message().getSystemProperties().getMessageId());
+        return brokers.call(caller, target.brokerName(), target.topic(), request)
+                .handle((reply, failure) -> {
+                    if (reply == null) {
+                        Status status = statuses.of(failure);
+                        boolean tooLate = status.getCode() == Code.BAD_REQUEST
+                                && status.getMessage().contains("timerMaxDelaySec");
+                        return entry.setStatus(
+                                        tooLate ? Statuses.of(Code.ILLEGAL_DELIVERY_TIME, status.getMessage()) : status)
+                                .build();
+                    }
+                    SendMessage.Answer stored = SendMessage.Answer.from(reply.ext());
+                    if (message.type() == MessageType.TRANSACTION) {
+                        long physicalOffset = MessageId.parse(stored.msgId()).physicalOffset();
+                        entry.setTransactionId(
+                                new Handles.Transaction(target.brokerName(), stored.queueOffset(), physicalOffset)
+                                        .text(target.topic()));
+                    }
+                    return entry.setStatus(Statuses.OK)
+                            .setOffset(stored.queueOffset())
+                            .setRecallHandle(Objects.requireNonNullElse(stored.recallHandle(), ""))
+                            .build();
+                });
+    }
+
+    CompletableFuture<EndTransactionResponse> endTransaction(EndTransactionRequest request, Caller caller) {
+        String topic = Resources.topic(request.getTopic());
+        Handles.Transaction half = Handles.Transaction.parse(topic, request.getTransactionId());
+        int decision = switch (request.getResolution()) {
+            case COMMIT -> SysFlag.COMMIT;
+            case ROLLBACK -> SysFlag.ROLLBACK;
+            default -> 0;
+        };
+        EndTransaction end = new EndTransaction(
+                topic,
+                topic,
+                half.queueOffset(),
+                half.physicalOffset(),
+                decision,
+                request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
+                request.getMessageId());
+        return brokers.call(caller, half.brokerName(), topic, end)
+                .thenApply(reply -> EndTransactionResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .build());
+    }
+
+    CompletableFuture<RecallMessageResponse> recall(RecallMessageRequest request, Caller caller) {
+        String topic = Resources.topic(request.getTopic());
+        RecallHandle handle;
+        try {
+            handle = RecallHandle.parse(request.getRecallHandle());
+        } catch (IllegalArgumentException malformed) {
+            throw new ApiException(Code.BAD_REQUEST, String.valueOf(malformed.getMessage()));
+        }
+        return brokers.call(
+                        caller, handle.brokerName(), topic, new RecallMessage(topic, topic, request.getRecallHandle()))
+                .thenApply(reply -> RecallMessageResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .setMessageId(handle.uniqueKey())
+                        .build());
+    }
+}

@@ -1,0 +1,175 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.FilterType;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import io.grpc.Deadline;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.LentBody;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** ReceiveMessage. Thread-safe. */
+final class Receiving {
+    private static final long DEFAULT_WAIT_MILLIS = 20_000;
+    private static final long MAX_WAIT_MILLIS = 60_000;
+
+    /** Kept free of the call's deadline, for the response. */
+    private static final long RESPONSE_MILLIS = 1_000;
+
+    /** The most body bytes of a response, except that its first message may have any size. */
+    private static final long MAX_RESPONSE_BYTES = 8 << 20;
+
+    private final BrokerCore core;
+    private final Brokers brokers;
+    private final ClientSessions sessions;
+    private final Executor inflating;
+
+    Receiving(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
+        this.core = core;
+        this.brokers = brokers;
+        this.sessions = sessions;
+        this.inflating = inflating;
+    }
+
+    /**
+     * Completes with the messages, usually on the caller's event loop.
+     *
+     * @param deadline of the call; null for none
+     */
+    CompletableFuture<List<Message>> receive(
+            ReceiveMessageRequest request, Caller caller, CallMemory memory, @Nullable Deadline deadline) {
+        PopMessage pop = popOf(request, deadline);
+        if (memory.room() <= 0) {
+            throw new ApiException(
+                    Code.TOO_MANY_REQUESTS, "earlier responses on this connection have not been read; read them first");
+        }
+        Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
+        String named = request.getMessageQueue().getBroker().getName();
+        String brokerName = named.isEmpty() ? brokers.ownName() : named;
+        return brokers.call(caller, brokerName, pop.topic(), pop, Duration.ofMillis(pop.pollMillis()))
+                .thenCompose(reply -> {
+                    Delivery delivery = new Delivery(request, pop, brokerName, caller, reply);
+                    Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
+                            ? inflating
+                            : caller.connection().eventLoop();
+                    return CompletableFuture.completedFuture(delivery)
+                            .thenApplyAsync(same -> same.convert(memory, renewals), executor)
+                            .whenComplete(
+                                    (messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
+                });
+    }
+
+    private PopMessage popOf(ReceiveMessageRequest request, @Nullable Deadline deadline) {
+        String group = Resources.group(request.getGroup());
+        String topic = Resources.topic(request.getMessageQueue().getTopic());
+        if (request.getBatchSize() < 1) {
+            throw new ApiException(Code.BAD_REQUEST, "batch_size must be at least 1");
+        }
+        long invisibleMillis = request.getAutoRenew()
+                ? Renewals.LEASE_MILLIS
+                : Acknowledging.invisibleMillis(request.getInvisibleDuration(), 1);
+        long waitMillis = request.hasLongPollingTimeout()
+                ? Resources.millis(request.getLongPollingTimeout())
+                : DEFAULT_WAIT_MILLIS;
+        if (waitMillis < 0) {
+            throw new ApiException(Code.ILLEGAL_POLLING_TIME, "long_polling_timeout must not be negative");
+        }
+        if (deadline != null) {
+            waitMillis = Math.min(waitMillis, deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MILLIS);
+        }
+        GroupConfig config = core.group(group);
+        // The queue id is ignored, as by Apache RocketMQ's proxy: some clients only ever name queue 0.
+        return new PopMessage(
+                group,
+                topic,
+                -1,
+                Math.min(request.getBatchSize(), PopMessage.MAX_MESSAGES),
+                invisibleMillis,
+                Math.max(0, Math.min(waitMillis, MAX_WAIT_MILLIS)),
+                core.clock().wallMillis(),
+                false,
+                request.getFilterExpression().getType() == FilterType.SQL ? Subscription.SQL92 : Subscription.TAG,
+                request.getFilterExpression().getExpression(),
+                config != null && config.consumeMessageOrderly(),
+                request.getAttemptId().isEmpty() ? null : request.getAttemptId());
+    }
+
+    /** The messages of one pop on their way to the client. */
+    private final class Delivery {
+        private final ReceiveMessageRequest request;
+        private final Caller caller;
+        private final Reply reply;
+        private final List<MessageRecord> records;
+        private final List<Handles.Receipt> receipts;
+
+        Delivery(ReceiveMessageRequest request, PopMessage pop, String brokerName, Caller caller, Reply popped) {
+            this.request = request;
+            this.caller = caller;
+            LentBody lent = popped.lent();
+            // A redelivered record is lent in pieces.
+            boolean whole = lent != null
+                    && lent.parts().stream()
+                            .allMatch(part -> MessageRecord.at(part, part.position(), part.limit()) != null);
+            reply = whole ? popped : popped.owned();
+            records = (whole && lent != null ? lent.parts() : List.of(reply.body()))
+                    .stream().flatMap(part -> Records.of(part).stream()).toList();
+            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+            receipts = records.stream()
+                    .map(record -> new Handles.Receipt(
+                            pop.group(), pop.topic(), answer.receipt(record, brokerName), record.physicalOffset()))
+                    .toList();
+        }
+
+        /** The first messages, as far as the client still waits and reads. */
+        List<Message> convert(CallMemory memory, @Nullable Renewals renewals) {
+            List<Message> messages = new ArrayList<>(records.size());
+            long room = Math.min(memory.room(), MAX_RESPONSE_BYTES);
+            for (int i = 0; i < records.size() && room > 0 && caller.isOpen(); i++) {
+                Message.Builder message = OutgoingMessages.of(
+                        records.get(i), request.getMessageQueue().getTopic());
+                String handle = receipts.get(i).text();
+                message.getSystemPropertiesBuilder()
+                        .setReceiptHandle(handle)
+                        .setInvisibleDuration(
+                                renewals == null
+                                        ? request.getInvisibleDuration()
+                                        : Resources.duration(Renewals.LEASE_MILLIS));
+                if (renewals != null) {
+                    renewals.add(handle, receipts.get(i));
+                }
+                room -= message.getBody().size();
+                messages.add(message.build());
+            }
+            return messages;
+        }
+
+        /** Gives back the messages after those that were delivered. */
+        void finish(int delivered) {
+            LentBody lent = reply.lent();
+            if (lent != null) {
+                lent.release();
+            }
+            for (Handles.Receipt receipt : receipts.subList(delivered, receipts.size())) {
+                CompletableFuture<Reply> unused = brokers.call(
+                        caller.detached(),
+                        receipt.brokerName(),
+                        receipt.topic(),
+                        new ChangeInvisibleTime(receipt.ack(), 0, true));
+            }
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Address;
+import apache.rocketmq.v2.AddressScheme;
+import apache.rocketmq.v2.Assignment;
+import apache.rocketmq.v2.Broker;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Endpoints;
+import apache.rocketmq.v2.MessageQueue;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.Permission;
+import apache.rocketmq.v2.QueryAssignmentRequest;
+import apache.rocketmq.v2.QueryAssignmentResponse;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.QueryRouteResponse;
+import apache.rocketmq.v2.Resource;
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.net.InetAddresses;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.remoting.LogLimiter;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** QueryRoute and QueryAssignment: the queues of a topic on all masters that serve gRPC. Thread-safe. */
+final class Routes {
+    private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+    private static final Duration ENDPOINT_TIMEOUT = Duration.ofMillis(1_500);
+    private static final Duration ENDPOINT_LIFETIME = Duration.ofSeconds(2);
+    private static final int MAX_CACHED_ENDPOINTS = 10_000;
+    private static final GetGrpcEndpoint.Answer NO_ENDPOINT = new GetGrpcEndpoint.Answer("", 0, "");
+    private static final int READ = io.pharos.protocol.route.Permission.READ;
+    private static final int WRITE = io.pharos.protocol.route.Permission.WRITE;
+
+    private final BrokerCore core;
+    private final String ownName;
+    private final LogLimiter noise;
+    private final AsyncCache<List<String>, GetGrpcEndpoint.Answer> endpoints;
+
+    private record Master(QueueData queues, GetGrpcEndpoint.Answer endpoint) {}
+
+    Routes(BrokerCore core, String ownName) {
+        this.core = core;
+        this.ownName = ownName;
+        noise = new LogLimiter(core.clock(), "brokers without gRPC", Duration.ofMinutes(5), 5);
+        endpoints = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(core.clock()::monotonicNanos)
+                .expireAfterWrite(ENDPOINT_LIFETIME)
+                .maximumSize(MAX_CACHED_ENDPOINTS)
+                .buildAsync();
+    }
+
+    CompletableFuture<QueryRouteResponse> queryRoute(QueryRouteRequest request) {
+        return queues(request.getTopic(), request.getEndpoints())
+                .thenApply(queues -> QueryRouteResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .addAllMessageQueues(queues)
+                        .build());
+    }
+
+    /** Every consumer pops from every broker. One of a FIFO group keeps a call open for each queue. */
+    CompletableFuture<QueryAssignmentResponse> queryAssignment(QueryAssignmentRequest request) {
+        GroupConfig group = core.group(Resources.group(request.getGroup()));
+        boolean fifo = group != null && group.consumeMessageOrderly();
+        return queues(request.getTopic(), request.getEndpoints()).thenApply(queues -> {
+            List<Assignment> assignments = queues.stream()
+                    .filter(queue ->
+                            queue.getPermission() == Permission.READ || queue.getPermission() == Permission.READ_WRITE)
+                    .filter(queue -> fifo || queue.getId() == 0)
+                    // A change of the write permission must not look like another queue.
+                    .map(queue ->
+                            queue.toBuilder().setId(fifo ? queue.getId() : -1).setPermission(Permission.READ_WRITE))
+                    .map(queue -> Assignment.newBuilder().setMessageQueue(queue).build())
+                    .toList();
+            if (assignments.isEmpty()) {
+                throw new ApiException(
+                        Code.FORBIDDEN, "topic[" + request.getTopic().getName() + "] has no readable queue");
+            }
+            return QueryAssignmentResponse.newBuilder()
+                    .setStatus(Statuses.OK)
+                    .addAllAssignments(assignments)
+                    .build();
+        });
+    }
+
+    private CompletableFuture<List<MessageQueue>> queues(Resource resource, Endpoints accessPoint) {
+        String topic = Resources.topic(resource);
+        return masters(topic).thenApply(masters -> {
+            if (masters.isEmpty()) {
+                throw new ApiException(
+                        Code.TOPIC_NOT_FOUND,
+                        "topic[" + topic + "] is on no broker that serves gRPC; create it with 'pharos topic create "
+                                + topic + "', or set grpcServerPort on its brokers");
+            }
+            // The address that reached this broker is known to work, also through a port mapping.
+            boolean repeat = masters.size() == 1
+                    && masters.get(0).queues.brokerName().equals(ownName)
+                    && accessPoint.getAddressesCount() == 1;
+            return masters.stream()
+                    .flatMap(master -> queuesOf(master, resource, repeat ? accessPoint : endpointsOf(master.endpoint)))
+                    .toList();
+        });
+    }
+
+    /** Sorted by name. */
+    private CompletableFuture<List<Master>> masters(String topic) {
+        if (!core.cluster().hasNameServers()) {
+            return CompletableFuture.completedFuture(Stream.ofNullable(core.topic(topic))
+                    .map(own -> new QueueData(ownName, own.readQueues(), own.writeQueues(), own.permission(), 0))
+                    .map(queues -> new Master(queues, core.grpcEndpoint(topic)))
+                    .toList());
+        }
+        return core.cluster().route(topic).thenCompose(route -> {
+            List<CompletableFuture<Master>> masters = route.stream()
+                    .flatMap(known -> known.queues().stream()
+                            .sorted(Comparator.comparing(QueueData::brokerName))
+                            .flatMap(queues -> Brokers.masterOf(known, queues.brokerName()).stream()
+                                    .map(address -> endpoint(address, topic)
+                                            .thenApply(endpoint -> new Master(queues, endpoint)))))
+                    .toList();
+            return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(all -> masters.stream()
+                            .map(CompletableFuture::join)
+                            .filter(master -> master.endpoint.port() > 0)
+                            .toList());
+        });
+    }
+
+    private CompletableFuture<GetGrpcEndpoint.Answer> endpoint(String address, String topic) {
+        if (address.equals(core.config().address())) {
+            return CompletableFuture.completedFuture(core.grpcEndpoint(topic));
+        }
+        return endpoints.get(
+                List.of(address, topic),
+                (key, executor) -> core.cluster()
+                        .callAsBroker(address, new GetGrpcEndpoint(topic), ENDPOINT_TIMEOUT)
+                        .handle((response, failure) -> {
+                            GetGrpcEndpoint.Answer endpoint =
+                                    response != null && response.code() == ResponseCode.SUCCESS
+                                            ? GetGrpcEndpoint.Answer.from(response.ext())
+                                            : NO_ENDPOINT;
+                            if (endpoint.port() == 0 && noise.allows()) {
+                                LOG.warn(
+                                        "gRPC clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
+                                        Quoted.bounded(address),
+                                        topic,
+                                        response == null
+                                                ? failure
+                                                : Quoted.bounded(Objects.requireNonNullElse(
+                                                        response.remark(), "its grpcServerPort is not set")));
+                            }
+                            return endpoint;
+                        }));
+    }
+
+    private static Stream<MessageQueue> queuesOf(Master master, Resource topic, Endpoints endpoints) {
+        QueueData data = master.queues;
+        MessageQueue template = MessageQueue.newBuilder()
+                .setTopic(topic)
+                .setBroker(Broker.newBuilder().setName(data.brokerName()).setEndpoints(endpoints))
+                .addAllAcceptMessageTypes(acceptedTypes(master.endpoint.messageType()))
+                .build();
+        int readable = (data.permission() & READ) == 0 ? 0 : data.readQueues();
+        int writable = (data.permission() & WRITE) == 0 ? 0 : data.writeQueues();
+        return IntStream.range(0, Math.max(1, Math.max(readable, writable)))
+                .mapToObj(id -> template.toBuilder()
+                        .setId(id)
+                        .setPermission(permission(id < readable, id < writable))
+                        .build());
+    }
+
+    private static Permission permission(boolean readable, boolean writable) {
+        if (readable) {
+            return writable ? Permission.READ_WRITE : Permission.READ;
+        }
+        return writable ? Permission.WRITE : Permission.NONE;
+    }
+
+    /** By a topic's attribute {@code message.type}. A topic without one accepts all. */
+    static List<MessageType> acceptedTypes(String attribute) {
+        return switch (attribute) {
+            case "NORMAL", "FIFO", "DELAY", "TRANSACTION" -> List.of(MessageType.valueOf(attribute));
+            default -> List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
+        };
+    }
+
+    private static Endpoints endpointsOf(GetGrpcEndpoint.Answer endpoint) {
+        String host = endpoint.host();
+        AddressScheme ip = host.contains(":") ? AddressScheme.IPv6 : AddressScheme.IPv4;
+        return Endpoints.newBuilder()
+                .setScheme(InetAddresses.isInetAddress(host) ? ip : AddressScheme.DOMAIN_NAME)
+                .addAddresses(Address.newBuilder().setHost(host).setPort(endpoint.port()))
+                .build();
+    }
+}

@@ -1,0 +1,93 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Status;
+import io.pharos.base.Clock;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.LogLimiter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Translates outcomes into the API's statuses. */
+final class Statuses {
+    static final Status OK = of(Code.OK, "OK");
+
+    private static final Logger LOG = LoggerFactory.getLogger(Statuses.class);
+
+    private final LogLimiter noise;
+
+    Statuses(Clock clock) {
+        noise = new LogLimiter(clock, "gRPC calls that failed", Duration.ofSeconds(10), 20);
+    }
+
+    static Status of(Code code, String message) {
+        return Status.newBuilder().setCode(code).setMessage(message).build();
+    }
+
+    /** The status of a call, or of one of its entries; OK for null. */
+    Status of(@Nullable Throwable failure) {
+        if (failure == null) {
+            return OK;
+        }
+        Throwable cause = causeOf(failure);
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof ApiException refusal) {
+            return of(refusal.code(), message);
+        }
+        if (cause instanceof RequestFailed refusal) {
+            return of(codeOf(refusal.code()), refusal.remark());
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return of(Code.TOO_MANY_REQUESTS, "the broker is busy; try again later");
+        }
+        if (cause instanceof TimeoutException) {
+            return of(Code.PROXY_TIMEOUT, "another broker did not respond in time: " + message);
+        }
+        if (cause instanceof IOException) {
+            return of(Code.INTERNAL_SERVER_ERROR, "another broker cannot be reached: " + message);
+        }
+        if (noise.allows()) {
+            LOG.error("gRPC call failed", cause);
+        }
+        return of(Code.INTERNAL_SERVER_ERROR, "the call failed inside the broker; its log has the cause");
+    }
+
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** The status of a call with several entries. */
+    static Status ofAll(List<Status> entries) {
+        Status first = entries.get(0);
+        return entries.stream().allMatch(entry -> entry.getCode() == first.getCode())
+                ? first
+                : of(Code.MULTIPLE_RESULTS, "the entries have different results");
+    }
+
+    private static Code codeOf(int responseCode) {
+        return switch (responseCode) {
+            case ResponseCode.SYSTEM_BUSY, PopCodes.POLLING_FULL -> Code.TOO_MANY_REQUESTS;
+            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED -> Code.NOT_IMPLEMENTED;
+            case ResponseCode.FLUSH_DISK_TIMEOUT -> Code.MASTER_PERSISTENCE_TIMEOUT;
+            case ResponseCode.SLAVE_NOT_AVAILABLE -> Code.HA_NOT_AVAILABLE;
+            case ResponseCode.FLUSH_SLAVE_TIMEOUT -> Code.SLAVE_PERSISTENCE_TIMEOUT;
+            case ResponseCode.MESSAGE_ILLEGAL, ResponseCode.INVALID_PARAMETER -> Code.BAD_REQUEST;
+            case ResponseCode.NO_PERMISSION -> Code.FORBIDDEN;
+            case ResponseCode.TOPIC_NOT_EXIST -> Code.TOPIC_NOT_FOUND;
+            case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> Code.CONSUMER_GROUP_NOT_FOUND;
+            case ResponseCode.SUBSCRIPTION_PARSE_FAILED -> Code.ILLEGAL_FILTER_EXPRESSION;
+            case PopCodes.NO_MESSAGE -> Code.INVALID_RECEIPT_HANDLE;
+            case PopCodes.POLLING_TIMEOUT -> Code.MESSAGE_NOT_FOUND;
+            default -> Code.INTERNAL_SERVER_ERROR;
+        };
+    }
+}

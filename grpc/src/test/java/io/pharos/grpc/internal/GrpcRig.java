@@ -1,0 +1,222 @@
+package io.pharos.grpc.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.AckMessageResponse;
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageQueue;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.ReceiveMessageResponse;
+import apache.rocketmq.v2.Resource;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.Settings;
+import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.Subscription;
+import apache.rocketmq.v2.SubscriptionEntry;
+import apache.rocketmq.v2.SystemProperties;
+import apache.rocketmq.v2.TelemetryCommand;
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.testkit.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A broker with gRPC, and clients that use the API directly. */
+final class GrpcRig implements AutoCloseable {
+    static final Resource TOPIC = resource("Orders");
+    static final Resource GROUP = resource("workers");
+
+    final Broker broker;
+    final int port;
+
+    private final EventLoop timer = new EventLoop("test");
+    private final RemotingClient remoting =
+            new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    /** The settings are keys and values in turn. */
+    GrpcRig(Path directory, Clock clock, String... settings) throws Exception {
+        Map<String, String> flags = new HashMap<>(Map.of(
+                "bindAddress", "127.0.0.1",
+                "listenPort", Integer.toString(TestPorts.reserve()),
+                "metricsPort", "0",
+                "brokerName", "b",
+                "mappedFileSizeCommitLog", "33554432",
+                "mappedFileSizeConsumeQueue", "20000",
+                "storePathRootDir", directory.toString()));
+        for (int i = 0; i < settings.length; i += 2) {
+            flags.put(settings[i], settings[i + 1]);
+        }
+        broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
+        GrpcPort.open(broker.core(), 0);
+        port = broker.core().grpcEndpoint("").port();
+        createTopic(TOPIC.getName(), Map.of());
+    }
+
+    static Resource resource(String name) {
+        return Resource.newBuilder().setName(name).build();
+    }
+
+    void createTopic(String name, Map<String, String> attributes) {
+        Command created = remoting(
+                new CreateTopic(new TopicConfig(name, 2, 2, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
+        assertThat(created.code()).as(created.remark()).isZero();
+    }
+
+    Command remoting(Request request) {
+        return remoting.call(broker.address(), request, Duration.ofMinutes(1)).join();
+    }
+
+    NettyChannelBuilder channelBuilder() {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port).maxInboundMessageSize(Integer.MAX_VALUE);
+    }
+
+    /** A new plain connection. Further headers are names and values in turn. */
+    Channel connect(String clientId, String... headers) {
+        return connect(channelBuilder().usePlaintext(), clientId, headers);
+    }
+
+    Channel connect(NettyChannelBuilder builder, String clientId, String... headers) {
+        ManagedChannel channel = builder.build();
+        channels.add(channel);
+        Metadata metadata = new Metadata();
+        metadata.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), clientId);
+        for (int i = 0; i < headers.length; i += 2) {
+            metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
+        }
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+
+    static MessagingServiceGrpc.MessagingServiceBlockingStub stub(Channel channel) {
+        return MessagingServiceGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+    }
+
+    static Message.Builder message(String body) {
+        return Message.newBuilder()
+                .setTopic(TOPIC)
+                .setBody(ByteString.copyFromUtf8(body))
+                .setSystemProperties(SystemProperties.newBuilder()
+                        .setMessageId(UUID.randomUUID().toString()));
+    }
+
+    static Status send(Channel channel, Message.Builder message) {
+        return stub(channel)
+                .sendMessage(
+                        SendMessageRequest.newBuilder().addMessages(message).build())
+                .getStatus();
+    }
+
+    static ReceiveMessageRequest.Builder receiveRequest(long invisibleMillis, long waitMillis) {
+        return ReceiveMessageRequest.newBuilder()
+                .setGroup(GROUP)
+                .setMessageQueue(MessageQueue.newBuilder().setTopic(TOPIC))
+                .setBatchSize(100)
+                .setInvisibleDuration(Resources.duration(invisibleMillis))
+                .setLongPollingTimeout(Resources.duration(waitMillis));
+    }
+
+    /** The outcome of a receive call. */
+    record Received(Status status, List<Message> messages) {
+        String handle() {
+            return messages.get(0).getSystemProperties().getReceiptHandle();
+        }
+    }
+
+    static Received receive(Channel channel, ReceiveMessageRequest.Builder request) {
+        List<ReceiveMessageResponse> all = new ArrayList<>();
+        stub(channel).receiveMessage(request.build()).forEachRemaining(all::add);
+        return new Received(
+                all.get(0).getStatus(),
+                all.stream()
+                        .filter(ReceiveMessageResponse::hasMessage)
+                        .map(ReceiveMessageResponse::getMessage)
+                        .toList());
+    }
+
+    static AckMessageResponse ack(Channel channel, String... handles) {
+        AckMessageRequest.Builder request =
+                AckMessageRequest.newBuilder().setGroup(GROUP).setTopic(TOPIC);
+        Stream.of(handles).forEach(handle -> request.addEntriesBuilder().setReceiptHandle(handle));
+        return stub(channel).ackMessage(request.build());
+    }
+
+    static TelemetryCommand settings(ClientType type) {
+        return TelemetryCommand.newBuilder()
+                .setSettings(Settings.newBuilder()
+                        .setClientType(type)
+                        .setSubscription(Subscription.newBuilder()
+                                .setGroup(GROUP)
+                                .addSubscriptions(SubscriptionEntry.newBuilder().setTopic(TOPIC))))
+                .build();
+    }
+
+    /** A call that reads only what it is told to request. */
+    static final class Exchange<Q, R> extends ClientCall.Listener<R> {
+        final ClientCall<Q, R> call;
+        final BlockingQueue<R> responses = new LinkedBlockingQueue<>();
+        final CompletableFuture<io.grpc.Status> ended = new CompletableFuture<>();
+
+        Exchange(Channel channel, io.grpc.MethodDescriptor<Q, R> method) {
+            call = channel.newCall(method, CallOptions.DEFAULT);
+        }
+
+        Exchange<Q, R> start(int requested) {
+            call.start(this, new Metadata());
+            call.request(requested);
+            return this;
+        }
+
+        R next() throws InterruptedException {
+            return Objects.requireNonNull(responses.poll(2, TimeUnit.MINUTES));
+        }
+
+        @Override
+        public void onMessage(R response) {
+            responses.add(response);
+        }
+
+        @Override
+        public void onClose(io.grpc.Status status, Metadata trailers) {
+            ended.complete(status);
+        }
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        broker.close();
+        remoting.close();
+        timer.close();
+    }
+}

@@ -1,0 +1,77 @@
+package io.pharos.interop.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
+import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.GrpcClient;
+import io.pharos.interop.peer.NameServer;
+import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.testkit.TestPorts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** The released gRPC clients, Apache RocketMQ's pop consumer and its proxy against two brokers. */
+class GrpcClusterTest extends GrpcClientCases {
+    @Override
+    Cluster startCluster() {
+        NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
+        int port = TestPorts.reserve();
+        Broker first = lab.broker(BrokerSpec.master("a", server.address())
+                .as(Broker.Kind.PHAROS)
+                .with("grpcServerPort", Integer.toString(port)));
+        Broker second = lab.broker(
+                BrokerSpec.master("b", server.address()).as(Broker.Kind.PHAROS).with("grpcServerPort", "0"));
+        return new Cluster(
+                server.address(),
+                List.of(
+                        first.awaitRegistered(server).address(),
+                        second.awaitRegistered(server).address()),
+                "127.0.0.1:" + port);
+    }
+
+    @Test
+    void apacheRocketMqsRemotingConsumerPops() {
+        String topic = topic("Remoting");
+        String group = group("remoting", false);
+        onAllBrokers(new SetRequestMode(topic, group, true, 0));
+        List<String> expected = new ArrayList<>(List.of("fails|0|pop", "fails|1|pop"));
+        try (Producer producer = remoting.producer().start()) {
+            producer.send(Message.of(topic, "fails"));
+            for (int i = 0; i < 40; i++) {
+                producer.send(Message.of(topic, "m" + i));
+                expected.add("m" + i + "|0|pop");
+            }
+        }
+
+        Supplier<List<String>> seen = peers.remotingConsumer(cluster.nameServer(), group, topic);
+
+        awaitNoLag(group, topic);
+        assertThat(seen.get()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void apacheRocketMqsProxyServesGrpcClients() throws Exception {
+        String topic = topic("Proxied");
+        String simple = group("proxied-simple", false);
+        String fifo = group("proxied-fifo", true);
+        GrpcClient client = peers.java(peers.proxy(cluster.nameServer()), "-Dawait.millis=5000");
+        // The proxy's first calls to the brokers can outlast the client's timeout.
+        String warmUp = topic("ProxyWarmUp");
+        eventually().ignoreExceptions().untilAsserted(() -> client.send(warmUp, "x", "t"));
+        List.of("1", "fails", "2").forEach(body -> client.sendFifo(topic, body, "key"));
+
+        client.push(fifo, topic);
+
+        assertThat(client.receiveTwice(simple, topic, 3))
+                .anyMatch(message -> message.matches("1\\|fifo\\|k1,k2\\|.*color=fifo\\|key\\|2"))
+                .doesNotHaveDuplicates();
+        awaitNoLag(simple, topic);
+        awaitNoLag(fifo, topic);
+        assertThat(bodies(client.pushed(fifo))).containsExactly("1", "fails", "fails", "fails", "2");
+    }
+}

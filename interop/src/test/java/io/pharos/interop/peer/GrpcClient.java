@@ -1,0 +1,64 @@
+package io.pharos.interop.peer;
+
+import java.util.List;
+
+/**
+ * A released gRPC client in a process of its own. Received messages are described as {@code
+ * body|tag|keys|properties|group|attempt}.
+ */
+public final class GrpcClient {
+    private static final int ORDER_SECONDS = 120;
+
+    private final AgentProcess agent;
+
+    GrpcClient(ChildJvm child) {
+        agent = new AgentProcess(child);
+    }
+
+    /** Sends with the keys k1 and k2, and the tag also as the property {@code color}. */
+    public void send(String topic, String body, String tag) {
+        order("send", topic, body, tag, "", "");
+    }
+
+    public void sendFifo(String topic, String body, String messageGroup) {
+        order("send", topic, body, "fifo", messageGroup, "");
+    }
+
+    /** Returns the recall handle. */
+    public String sendAt(String topic, String body, long deliverAtMillis) {
+        return order("send", topic, body, "timed", "", Long.toString(deliverAtMillis))
+                .get(0);
+    }
+
+    public void recall(String topic, String handle) {
+        order("recall", topic, handle);
+    }
+
+    /** {@code end} is commit, rollback, or anything else to leave the commit to the transaction check. */
+    public void transact(String topic, String body, String end) {
+        order("transact", topic, body, end);
+    }
+
+    /** Receives with a simple consumer and acknowledges. A filter with an equals sign is SQL. */
+    public List<String> receive(String group, String topic, String filter, int count) {
+        return order("receive", group, topic, filter, Integer.toString(count), "");
+    }
+
+    /** The same, but makes each message visible again after its first delivery. */
+    public List<String> receiveTwice(String group, String topic, int count) {
+        return order("receive", group, topic, "*", Integer.toString(2 * count), "retry");
+    }
+
+    /** Starts a push consumer, which fails on bodies that start with "fail". */
+    public void push(String group, String topic) {
+        order("push", group, topic);
+    }
+
+    public List<String> pushed(String group) {
+        return order("pushed", group);
+    }
+
+    private List<String> order(String... words) {
+        return agent.order(ORDER_SECONDS, List.of(words));
+    }
+}
