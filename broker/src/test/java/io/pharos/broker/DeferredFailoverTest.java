@@ -1,0 +1,120 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transactions and timers across changes of master. */
+class DeferredFailoverTest {
+    private static final String[] SETTINGS = {"minInSyncReplicas", "1"};
+
+    private GroupRig group;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        group = new GroupRig(folder, true);
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    private SendMessage.Answer send(Broker broker, String body, String name, String value) throws Exception {
+        Command response =
+                group.rig.send(broker, "T", body, MessageProperties.format(Map.of("UNIQ_KEY", body, name, value)));
+        assertThat(response.code()).as(response.remark()).isZero();
+        return SendMessage.Answer.from(response.ext());
+    }
+
+    private RecallMessage timer(Broker broker, String body, int hours) throws Exception {
+        return new RecallMessage(
+                "",
+                "T",
+                Objects.requireNonNull(send(broker, body, "TIMER_DELAY_SEC", Integer.toString(hours * 3_600))
+                        .recallHandle()));
+    }
+
+    private EndTransaction half(Broker broker, String body, int decision) throws Exception {
+        SendMessage.Answer half = send(broker, body, "TRAN_MSG", "true");
+        return new EndTransaction(
+                "T",
+                "producers",
+                half.queueOffset(),
+                MessageId.parse(half.msgId()).physicalOffset(),
+                decision,
+                false,
+                body);
+    }
+
+    private void ok(Broker broker, Request request) throws Exception {
+        Command response = group.rig.ask(broker, request);
+        assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    private void elect(Broker broker, long id) {
+        await().until(() -> group.rig
+                        .asking(group.controller(), new ElectMaster("b", id, false))
+                        .get()
+                        .code()
+                == 0);
+        await().until(() -> "master".equals(group.info(broker).get("pharosRole")));
+    }
+
+    @Test
+    void aPromotedSlaveFinishesWhatItReceivedBySnapshotAndByLog() throws Exception {
+        Broker first = group.start(1, SETTINGS);
+        group.sendUntilStored(first, "plain");
+        timer(first, "old timer", 1);
+        RecallMessage oldRecall = timer(first, "old recalled", 1);
+        EndTransaction oldCommit = half(first, "old half", SysFlag.COMMIT);
+        Broker second = group.start(2, SETTINGS);
+        group.awaitSlaves(first, 1);
+        timer(first, "new timer", 2);
+        ok(first, timer(first, "new recalled", 1));
+        EndTransaction done = half(first, "committed before", SysFlag.COMMIT);
+        ok(first, done);
+        EndTransaction rollback = half(first, "rolled back", SysFlag.ROLLBACK);
+
+        elect(second, 2);
+        // The former master relays them.
+        for (Request request : List.of(done, oldCommit, rollback, oldRecall)) {
+            ok(first, request);
+        }
+        group.setClockAhead(Duration.ofHours(1));
+        await().untilAsserted(() ->
+                assertThat(group.bodies(second)).containsExactly("plain", "committed before", "old half", "old timer"));
+
+        group.awaitSlaves(second, 1);
+        elect(first, 1);
+        ok(first, oldCommit);
+        group.setClockAhead(Duration.ofHours(3));
+        for (Broker replica : List.of(first, second)) {
+            await().untilAsserted(() -> {
+                assertThat(group.info(replica))
+                        .containsEntry("timerCongestNum", "0")
+                        .containsEntry("pharosOpenTransactions", "0");
+                assertThat(group.bodies(replica))
+                        .containsExactly("plain", "committed before", "old half", "old timer", "new timer");
+            });
+        }
+    }
+}
