@@ -54,6 +54,9 @@ class ClientSetupTest {
         BrokerConfig config = BrokerRig.config(folder);
         files = BrokerFiles.open(
                 config, config.inForce(FileOps.system(), noise).live(), (topic, queueId, next) -> {}, scheduler, clock);
+        files.recover();
+        files.state().lead();
+        files.becomeMaster();
         putTopic(6);
         files.groups().put(GroupConfig.of("g"));
     }

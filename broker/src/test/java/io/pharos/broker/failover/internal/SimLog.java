@@ -1,0 +1,211 @@
+package io.pharos.broker.failover.internal;
+
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.time.Duration;
+import java.util.List;
+import java.util.ArrayList;
+import io.pharos.store.internal.replica.AckPolicy;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.replica.LogBase;
+import java.util.function.Consumer;
+import io.pharos.base.Scheduler;
+import java.nio.ByteBuffer;
+import io.pharos.store.internal.replica.ReplicaLog;
+/** A commit log of one run, on a disk that outlives it. A record is a message id; its index is its queue offset. */
+final class SimLog implements ReplicaLog {
+    static final int RECORD = Long.BYTES;
+
+    private final Disk disk;
+    private final boolean syncFlush;
+    private final Scheduler scheduler;
+    private final Checker checker;
+    private final List<Runnable> listeners = new ArrayList<>();
+    private long confirmed;
+    private long replicated;
+    boolean fenced = true;
+
+    /** What survives a restart. */
+    static final class Disk {
+        final List<Long> records = new ArrayList<>();
+        int flushed;
+        long firstCorrupt = -1;
+
+        void keep(int count) {
+            records.subList(count, records.size()).clear();
+            flushed = Math.min(flushed, count);
+        }
+    }
+
+    /** Everything that was ever confirmed on any replica, and so was acknowledged or could be read. */
+    static final class Checker {
+        final List<Long> confirmed = new ArrayList<>();
+        String violation;
+
+        void confirm(int index, long id) {
+            if (index == confirmed.size()) {
+                confirmed.add(id);
+            } else if (confirmed.get(index) != id && violation == null) {
+                violation = "offset " + index + " had message " + confirmed.get(index) + " and now has " + id;
+            }
+        }
+    }
+
+    SimLog(Disk disk, boolean syncFlush, Scheduler scheduler, Checker checker) {
+        this.disk = disk;
+        this.syncFlush = syncFlush;
+        this.scheduler = scheduler;
+        this.checker = checker;
+        disk.flushed = disk.records.size();
+    }
+
+    void add(long id) {
+        disk.records.add(id);
+        if (syncFlush) {
+            scheduler.schedule(Duration.ofMillis(4), this::flush);
+        }
+        advance();
+    }
+
+    private void advance() {
+        long limit = Math.min(stored(), replicated);
+        for (; confirmed < limit; confirmed += RECORD) {
+            checker.confirm((int) (confirmed / RECORD), disk.records.get((int) (confirmed / RECORD)));
+        }
+        listeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public long start() {
+        return 0;
+    }
+
+    @Override
+    public long end() {
+        return (long) disk.records.size() * RECORD;
+    }
+
+    @Override
+    public long stored() {
+        return syncFlush ? flushed() : end();
+    }
+
+    @Override
+    public long confirmed() {
+        return confirmed;
+    }
+
+    @Override
+    public long flushed() {
+        return (long) disk.flushed * RECORD;
+    }
+
+    @Override
+    public long lastRecord() {
+        return -1;
+    }
+
+    @Override
+    public long firstCorrupt() {
+        return disk.firstCorrupt;
+    }
+
+    /** With no overlap to compare, the epochs alone must find where logs differ. */
+    @Override
+    public int segmentBytes() {
+        return RECORD;
+    }
+
+    @Override
+    public void flush() {
+        disk.flushed = disk.records.size();
+        advance();
+    }
+
+    @Override
+    public void read(long offset, ByteBuffer into) {
+        for (long at = offset; at < stored() && into.remaining() >= RECORD && at < offset + 16 * RECORD; at += RECORD) {
+            into.putLong(disk.records.get((int) (at / RECORD)));
+        }
+    }
+
+    @Override
+    public long append(long offset, ByteBuffer bytes) {
+        if (!fenced || offset != end()) {
+            checker.violation = "replicated bytes at " + offset + " for a log that ends at " + end() + ", fenced: " + fenced;
+        }
+        for (int at = bytes.position(); at < bytes.limit(); at += RECORD) {
+            add(bytes.getLong(at));
+        }
+        return end();
+    }
+
+    @Override
+    public void truncate(long offset) {
+        if (offset < confirmed && checker.violation == null) {
+            checker.violation = "truncated to " + offset + " after confirming " + confirmed;
+        }
+        disk.keep((int) (offset / RECORD));
+        disk.firstCorrupt = offset <= disk.firstCorrupt ? -1 : disk.firstCorrupt;
+        confirmed = Math.min(confirmed, offset);
+        replicated = Math.min(replicated, offset);
+    }
+
+    @Override
+    public void fence(String reason) {
+        fenced = reason != null;
+    }
+
+    @Override
+    public void replicatedTo(long offset) {
+        if (Math.min(offset, end()) > replicated) {
+            replicated = Math.min(offset, end());
+            advance();
+        }
+    }
+
+    @Override
+    public void onAdvance(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public boolean crashed() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long scan(long from, long to, Consumer<MessageRecord> visitor) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public LogBase base() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void startAt(LogBase base) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Map<String, Long> deletedTopics() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void skipDeleted(Map<String, Long> topics) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void policy(AckPolicy policy, Duration timeout) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void pin(LongSupplier offset) {
+        throw new UnsupportedOperationException();
+    }
+}

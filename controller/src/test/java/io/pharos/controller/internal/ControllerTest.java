@@ -1,0 +1,229 @@
+package io.pharos.controller.internal;
+
+import org.junit.jupiter.api.AfterEach;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.controller.RemoveReplicas;
+import io.pharos.server.config.InvalidConfig;
+import java.util.HashMap;
+import java.time.Duration;
+import io.pharos.server.config.KeyCatalog;
+import io.pharos.server.ServerMetrics;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.protocol.frame.Request;
+import java.nio.file.Files;
+import java.util.Map;
+import org.apache.ratis.protocol.RaftPeer;
+import io.pharos.protocol.internal.controller.GetControllerMetadata;
+import org.apache.ratis.conf.RaftProperties;
+import io.pharos.remoting.RemotingClient;
+import java.io.IOException;
+import io.pharos.server.config.Settings;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.testkit.LogLines;
+import io.pharos.testkit.TestPorts;
+import org.apache.ratis.protocol.RaftGroup;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.remoting.LogLimiter;
+import org.apache.ratis.protocol.RaftGroupId;
+import java.util.stream.Stream;
+import java.util.List;
+import io.pharos.server.config.SettingsReader;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.apache.ratis.protocol.RaftPeerId;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
+import org.junit.jupiter.api.Test;
+import io.pharos.protocol.frame.Command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.retry.RetryPolicies;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
+
+/** Three controllers on Ratis, in this JVM. */
+class ControllerTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @TempDir
+    private Path folder;
+
+    private final List<String> addresses = Stream.generate(() -> "127.0.0.1:" + TestPorts.reserve()).limit(3).toList();
+    private final Map<Integer, Controller> running = new ConcurrentHashMap<>();
+    private final EventLoop timer = new EventLoop("test");
+    private RemotingClient client;
+    private long sequence;
+
+    @BeforeEach
+    void connect() throws IOException {
+        client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
+    }
+
+    @AfterEach
+    void stop() {
+        List<Thread> closing = running.values().stream().map(controller -> new Thread(controller::close)).toList();
+        closing.forEach(Thread::start);
+        await().until(() -> closing.stream().noneMatch(Thread::isAlive));
+        client.close();
+        timer.close();
+    }
+
+    private Settings settings(int number, String... more) throws InvalidConfig {
+        Map<String, String> flags = new HashMap<>(Map.of(
+                "bindAddress", "127.0.0.1",
+                "controllerDLegerPeers", "n0-%s;n1-%s;n2-%s".formatted(addresses.toArray()),
+                "controllerDLegerSelfId", "n" + number,
+                "controllerRaftPortOffset", "1"));
+        for (int i = 0; i < more.length; i += 2) {
+            flags.put(more[i], more[i + 1]);
+        }
+        SettingsReader reader = new SettingsReader(KeyCatalog.of("controller", Object.class, ControllerKeys.ALL));
+        reader.flags(flags);
+        return reader.build(ControllerKeys::problems);
+    }
+
+    private void start(int number, String... more) throws Exception {
+        running.put(number, new Controller(settings(number, more), folder.resolve("n" + number), new ServerMetrics("controller", List.of()), Clock.system()));
+    }
+
+    private void startAll(String... more) throws Exception {
+        for (int number = 0; number < 3; number++) {
+            start(number, more);
+        }
+    }
+
+    private Command ask(int number, Request request) throws Exception {
+        return client.call(addresses.get(number), request, TIMEOUT).get();
+    }
+
+    private int leader() {
+        return await().ignoreExceptions().until(
+                () -> {
+                    for (int number : running.keySet()) {
+                        if (GetControllerMetadata.Answer.from(ask(number, new GetControllerMetadata()).ext()).isLeader()) {
+                            return number;
+                        }
+                    }
+                    return -1;
+                },
+                number -> number >= 0);
+    }
+
+    /** Registers the only replica of a group, which becomes its master. */
+    private GroupState register(String group, long incarnation) {
+        ReplicaHeartbeat.Identity identity =
+                new ReplicaHeartbeat.Identity("c", group, "token", addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
+        return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).ignoreExceptions().until(
+                () -> ReplicaHeartbeat.Answer.decode(ask(
+                                        leader(),
+                                        new ReplicaHeartbeat(identity, ++sequence, 0, new ReplicaHeartbeat.Position(0, 0, 0), Health.OK, null))
+                                .body())
+                        .group(),
+                state -> state.masterId() == 1);
+    }
+
+    private String syncState(String group) throws Exception {
+        return StandardCharsets.UTF_8.decode(ask(leader(), new GetSyncStateData(List.of(group))).body()).toString();
+    }
+
+    @Test
+    void decisionsSurviveTheLeaderAndAWipedVoter() throws Exception {
+        startAll();
+        long epoch = register("g", 1).masterEpoch();
+        int first = leader();
+        running.remove(first).close();
+        assertThat(register("g", 2).masterEpoch()).isGreaterThan(epoch);
+
+        Files.move(folder.resolve("n" + first), folder.resolve("wiped"));
+        try (LogLines log = new LogLines(Formation.class.getName())) {
+            start(first);
+            await().untilAsserted(() -> assertThat(log.of("controller has rejoined")).isNotEmpty());
+            assertThat(log.of("controller has lost its state")).isNotEmpty();
+        }
+        running.remove((first + 1) % 3).close();
+
+        // Only with the wiped voter's vote is there a quorum.
+        assertThat(register("g", 3).masterEpoch()).isGreaterThan(epoch + 2);
+    }
+
+    @Test
+    void emptyVotersFormNoGroupWithoutTheThird() throws Exception {
+        start(0);
+        start(1);
+
+        await().untilAsserted(() -> assertThat(ask(0, new GetControllerMetadata()).remark()).contains("waiting for [n2]"));
+        assertThat(ask(0, new GetSyncStateData(List.of())).code()).isEqualTo(ReplicaHeartbeat.NOT_LEADER);
+    }
+
+    @Test
+    void stateIsRestoredFromASnapshotAlsoOnAVoterThatMissedIt() throws Exception {
+        startAll();
+        register("g", 1);
+        int absent = (leader() + 1) % 3;
+        running.remove(absent).close();
+        for (int group = 0; group < 40; group++) {
+            register("g" + group, 1);
+        }
+        for (int number : List.copyOf(running.keySet())) {
+            running.remove(number).close();
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("snapshot."));
+        }
+
+        start(absent);
+        start((absent + 1) % 3);
+
+        await().untilAsserted(() -> assertThat(syncState("g39")).contains("\"masterBrokerId\":1"));
+        assertThat(register("g39", 2).masterEpoch()).isGreaterThan(1);
+    }
+
+    @Test
+    void peerListsThatDisagreeAreNamed() throws Exception {
+        start(0);
+        start(1, "controllerDLegerPeers", "n0-%s;n1-%s".formatted(addresses.get(0), addresses.get(1)));
+
+        await().untilAsserted(() -> assertThat(ask(1, new GetControllerMetadata()).remark()).contains("peer lists disagree", "n2:"));
+        assertThat(ask(1, new GetControllerMetadata()).ext().get("isLeader")).isEqualTo("false");
+    }
+
+    @Test
+    void electionsNeedTheOperatorPlane() throws Exception {
+        start(0, "operatorAllow", "192.0.2.1");
+        assertThat(ask(0, new ElectMaster("g", 1, false)).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+        assertThat(ask(0, new RemoveReplicas("g", List.of())).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+    }
+
+    @Test
+    void raftPortRefusesHostsThatAreNotListed() throws Exception {
+        Voters voters = Voters.of(settings(0));
+        Voters elsewhere = new Voters("g", "n0", new TreeMap<>(Map.of("n0", "192.0.2.1:1")), 1);
+        PeerFilter filter = new PeerFilter(elsewhere, new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter);
+                RaftClient stranger = RaftClient.newBuilder()
+                        .setProperties(new RaftProperties())
+                        .setRetryPolicy(RetryPolicies.noRetry())
+                        .setRaftGroup(RaftGroup.valueOf(
+                                RaftGroupId.randomId(),
+                                RaftPeer.newBuilder().setId("n0").setAddress(voters.raftAddress("n0")).build()))
+                        .build()) {
+            assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0")).list())
+                    .hasStackTraceContaining("not a host of controllerDLegerPeers");
+            assertThat(node.hasEntries()).isFalse();
+        }
+    }
+
+    @Test
+    void invalidPeersAreNamed() {
+        assertThatThrownBy(() -> settings(0, "controllerDLegerPeers", "10.0.0.1:9878")).hasMessageContaining("is not id-host:port");
+        assertThatThrownBy(() -> settings(7)).hasMessageContaining("[n0, n1, n2] as controllerDLegerSelfId");
+    }
+}
