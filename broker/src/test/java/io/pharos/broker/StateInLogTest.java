@@ -1,42 +1,50 @@
 package io.pharos.broker;
 
-import java.util.Arrays;
-import io.pharos.protocol.broker.GetTopicConfig;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.HashMap;
-import io.pharos.protocol.broker.UpdateConsumerOffset;
-import io.pharos.remoting.LogLimiter;
-import io.pharos.base.FileOps;
-import java.util.stream.IntStream;
-import io.pharos.protocol.broker.DeleteTopicInBroker;
-import java.time.Duration;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.pharos.broker.config.BrokerConfig;
-import io.pharos.testkit.ManualClock;
-import org.junit.jupiter.api.BeforeEach;
-import io.pharos.protocol.broker.QueryConsumerOffset;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.pharos.testkit.ManualScheduler;
-import io.pharos.protocol.frame.ResponseCode;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import io.pharos.protocol.broker.GetMaxOffset;
-import io.pharos.protocol.route.TopicConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetTopicConfig;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics, groups, offsets and delay progress as commit log records, with their files as snapshots. */
 class StateInLogTest {
     private static final String[] FORMAT_1 = {
-        "maxHashSlotNum", "100", "maxIndexNum", "400", "messageDelayLevel", "1s 1s", "autoCreateSubscriptionGroup", "false"
+        "maxHashSlotNum",
+        "100",
+        "maxIndexNum",
+        "400",
+        "messageDelayLevel",
+        "1s 1s",
+        "autoCreateSubscriptionGroup",
+        "false"
     };
 
     @TempDir
@@ -59,7 +67,9 @@ class StateInLogTest {
     }
 
     private String offset(Broker broker) throws Exception {
-        return rig.ask(broker, new QueryConsumerOffset("consumers", "T", 0, false)).ext().get("offset");
+        return rig.ask(broker, new QueryConsumerOffset("consumers", "T", 0, false))
+                .ext()
+                .get("offset");
     }
 
     /** The archives are stores that the first release wrote; the killed one has its offset only in the journal. */
@@ -76,7 +86,10 @@ class StateInLogTest {
         }
         for (int start = 0; start < 2; start++) {
             Broker broker = rig.broker(folder, FORMAT_1);
-            await().untilAsserted(() -> assertThat(rig.ask(broker, new GetMaxOffset("T", 0, true)).ext().get("offset")).isEqualTo("5"));
+            await().untilAsserted(() -> assertThat(rig.ask(broker, new GetMaxOffset("T", 0, true))
+                            .ext()
+                            .get("offset"))
+                    .isEqualTo("5"));
             assertThat(bodies(broker, 4)).containsExactly("pending");
             assertThat(bodies(broker, 0)).startsWith("one", "two", "delivered", "three");
             assertThat(offset(broker)).isEqualTo("2");
@@ -93,7 +106,8 @@ class StateInLogTest {
         rig.send(first, "Gone", "a", "");
         rig.ask(first, new DeleteTopicInBroker("Gone"));
         rig.send(first, "T", "once", "DELAY\u00011\u0002");
-        assertThat(BrokerRig.bodies(rig.ask(first, BrokerRig.pull("T", 0, 30_000)))).containsExactly("once");
+        assertThat(BrokerRig.bodies(rig.ask(first, BrokerRig.pull("T", 0, 30_000))))
+                .containsExactly("once");
         rig.ask(first, new UpdateConsumerOffset("consumers", "T", 0, 1));
         first.close();
         Files.move(store.resolve("config"), folder.resolve("new"));
@@ -104,7 +118,8 @@ class StateInLogTest {
         assertThat(offset(second)).isEqualTo("1");
         assertThat(rig.ask(second, new GetTopicConfig("Gone", null)).code()).isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
         rig.send(second, "T", "next", "DELAY\u00011\u0002");
-        assertThat(BrokerRig.bodies(rig.ask(second, BrokerRig.pull("T", 1, 30_000)))).containsExactly("next");
+        assertThat(BrokerRig.bodies(rig.ask(second, BrokerRig.pull("T", 1, 30_000))))
+                .containsExactly("next");
     }
 
     @Test
@@ -129,9 +144,10 @@ class StateInLogTest {
     @Test
     void creatingATopicAppendsOnlyThatTopic() throws Exception {
         BrokerFiles files = open();
-        files.topics().putAll(IntStream.range(0, 2_000)
-                .mapToObj(i -> new TopicConfig("T" + i, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()))
-                .toList());
+        files.topics()
+                .putAll(IntStream.range(0, 2_000)
+                        .mapToObj(i -> new TopicConfig("T" + i, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()))
+                        .toList());
         long end = files.store().logEnd();
         Map<Path, Object> before = contents(folder.resolve("config"));
 
@@ -148,7 +164,11 @@ class StateInLogTest {
         BrokerConfig config = BrokerRig.config(folder);
         LogLimiter noise = new LogLimiter(clock, "updates", Duration.ofSeconds(10), 20);
         BrokerFiles files = BrokerFiles.open(
-                config, config.inForce(FileOps.system(), noise).live(), (topic, queueId, next) -> {}, new ManualScheduler(clock), clock);
+                config,
+                config.inForce(FileOps.system(), noise).live(),
+                (topic, queueId, next) -> {},
+                new ManualScheduler(clock),
+                clock);
         files.recover();
         files.state().lead();
         files.becomeMaster();

@@ -513,6 +513,11 @@ class RetentionTest {
                     .hasMessageContaining(folder.toString());
             assertThat(store.refusal())
                     .hasValueSatisfying(why -> assertThat(why).hasMessageContaining("91 % full"));
+            assertThat(store.appendState(StoreRig.message("State", 0, "deletion"))
+                            .get()
+                            .durable())
+                    .as("offset commits and deletions go on")
+                    .isTrue();
             assertThat(StoreRig.bodies(store, "T", 0)).as("reads go on").containsExactly("a");
             use = new DiskSpace.Use(88 * GIB, 12 * GIB);
             await().until(() -> store.diskPercent() == 88);

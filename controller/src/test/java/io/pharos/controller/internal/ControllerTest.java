@@ -1,52 +1,53 @@
 package io.pharos.controller.internal;
 
-import org.junit.jupiter.api.AfterEach;
-import io.pharos.protocol.internal.controller.ElectMaster;
-import io.pharos.protocol.internal.controller.RemoveReplicas;
-import io.pharos.server.config.InvalidConfig;
-import java.util.HashMap;
-import java.time.Duration;
-import io.pharos.server.config.KeyCatalog;
-import io.pharos.server.ServerMetrics;
-import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.remoting.RemotingClientConfig;
-import io.pharos.base.Clock;
-import io.pharos.base.EventLoop;
-import io.pharos.protocol.frame.Request;
-import java.nio.file.Files;
-import java.util.Map;
-import org.apache.ratis.protocol.RaftPeer;
-import io.pharos.protocol.internal.controller.GetControllerMetadata;
-import org.apache.ratis.conf.RaftProperties;
-import io.pharos.remoting.RemotingClient;
-import java.io.IOException;
-import io.pharos.server.config.Settings;
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.testkit.LogLines;
-import io.pharos.testkit.TestPorts;
-import org.apache.ratis.protocol.RaftGroup;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.remoting.LogLimiter;
-import org.apache.ratis.protocol.RaftGroupId;
-import java.util.stream.Stream;
-import java.util.List;
-import io.pharos.server.config.SettingsReader;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.ratis.protocol.RaftPeerId;
-import io.pharos.protocol.internal.controller.GetSyncStateData;
-import org.junit.jupiter.api.Test;
-import io.pharos.protocol.frame.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.retry.RetryPolicies;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.controller.GetControllerMetadata;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.RemoveReplicas;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.server.ServerMetrics;
+import io.pharos.server.config.InvalidConfig;
+import io.pharos.server.config.KeyCatalog;
+import io.pharos.server.config.Settings;
+import io.pharos.server.config.SettingsReader;
+import io.pharos.testkit.LogLines;
+import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.retry.RetryPolicies;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Three controllers on Ratis, in this JVM. */
 class ControllerTest {
@@ -55,7 +56,8 @@ class ControllerTest {
     @TempDir
     private Path folder;
 
-    private final List<String> addresses = Stream.generate(() -> "127.0.0.1:" + TestPorts.reserve()).limit(3).toList();
+    private final List<String> addresses =
+            Stream.generate(() -> "127.0.0.1:" + TestPorts.reserve()).limit(3).toList();
     private final Map<Integer, Controller> running = new ConcurrentHashMap<>();
     private final EventLoop timer = new EventLoop("test");
     private RemotingClient client;
@@ -68,7 +70,9 @@ class ControllerTest {
 
     @AfterEach
     void stop() {
-        List<Thread> closing = running.values().stream().map(controller -> new Thread(controller::close)).toList();
+        List<Thread> closing = running.values().stream()
+                .map(controller -> new Thread(controller::close))
+                .toList();
         closing.forEach(Thread::start);
         await().until(() -> closing.stream().noneMatch(Thread::isAlive));
         client.close();
@@ -77,10 +81,14 @@ class ControllerTest {
 
     private Settings settings(int number, String... more) throws InvalidConfig {
         Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress", "127.0.0.1",
-                "controllerDLegerPeers", "n0-%s;n1-%s;n2-%s".formatted(addresses.toArray()),
-                "controllerDLegerSelfId", "n" + number,
-                "controllerRaftPortOffset", "1"));
+                "bindAddress",
+                "127.0.0.1",
+                "controllerDLegerPeers",
+                "n0-%s;n1-%s;n2-%s".formatted(addresses.toArray()),
+                "controllerDLegerSelfId",
+                "n" + number,
+                "controllerRaftPortOffset",
+                "1"));
         for (int i = 0; i < more.length; i += 2) {
             flags.put(more[i], more[i + 1]);
         }
@@ -90,7 +98,13 @@ class ControllerTest {
     }
 
     private void start(int number, String... more) throws Exception {
-        running.put(number, new Controller(settings(number, more), folder.resolve("n" + number), new ServerMetrics("controller", List.of()), Clock.system()));
+        running.put(
+                number,
+                new Controller(
+                        settings(number, more),
+                        folder.resolve("n" + number),
+                        new ServerMetrics("controller", List.of()),
+                        Clock.system()));
     }
 
     private void startAll(String... more) throws Exception {
@@ -104,33 +118,47 @@ class ControllerTest {
     }
 
     private int leader() {
-        return await().ignoreExceptions().until(
-                () -> {
-                    for (int number : running.keySet()) {
-                        if (GetControllerMetadata.Answer.from(ask(number, new GetControllerMetadata()).ext()).isLeader()) {
-                            return number;
-                        }
-                    }
-                    return -1;
-                },
-                number -> number >= 0);
+        return await().ignoreExceptions()
+                .until(
+                        () -> {
+                            for (int number : running.keySet()) {
+                                if (GetControllerMetadata.Answer.from(ask(number, new GetControllerMetadata())
+                                                .ext())
+                                        .isLeader()) {
+                                    return number;
+                                }
+                            }
+                            return -1;
+                        },
+                        number -> number >= 0);
     }
 
     /** Registers the only replica of a group, which becomes its master. */
     private GroupState register(String group, long incarnation) {
-        ReplicaHeartbeat.Identity identity =
-                new ReplicaHeartbeat.Identity("c", group, "token", addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
-        return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).ignoreExceptions().until(
-                () -> ReplicaHeartbeat.Answer.decode(ask(
-                                        leader(),
-                                        new ReplicaHeartbeat(identity, ++sequence, 0, new ReplicaHeartbeat.Position(0, 0, 0), Health.OK, null))
-                                .body())
-                        .group(),
-                state -> state.masterId() == 1);
+        ReplicaHeartbeat.Identity identity = new ReplicaHeartbeat.Identity(
+                "c", group, "token", addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
+        return await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .ignoreExceptions()
+                .until(
+                        () -> ReplicaHeartbeat.Answer.decode(ask(
+                                                leader(),
+                                                new ReplicaHeartbeat(
+                                                        identity,
+                                                        ++sequence,
+                                                        0,
+                                                        new ReplicaHeartbeat.Position(0, 0, 0),
+                                                        Health.OK,
+                                                        null))
+                                        .body())
+                                .group(),
+                        state -> state.masterId() == 1);
     }
 
     private String syncState(String group) throws Exception {
-        return StandardCharsets.UTF_8.decode(ask(leader(), new GetSyncStateData(List.of(group))).body()).toString();
+        return StandardCharsets.UTF_8
+                .decode(ask(leader(), new GetSyncStateData(List.of(group))).body())
+                .toString();
     }
 
     @Test
@@ -144,7 +172,8 @@ class ControllerTest {
         Files.move(folder.resolve("n" + first), folder.resolve("wiped"));
         try (LogLines log = new LogLines(Formation.class.getName())) {
             start(first);
-            await().untilAsserted(() -> assertThat(log.of("controller has rejoined")).isNotEmpty());
+            await().untilAsserted(
+                            () -> assertThat(log.of("controller has rejoined")).isNotEmpty());
             assertThat(log.of("controller has lost its state")).isNotEmpty();
         }
         running.remove((first + 1) % 3).close();
@@ -158,7 +187,8 @@ class ControllerTest {
         start(0);
         start(1);
 
-        await().untilAsserted(() -> assertThat(ask(0, new GetControllerMetadata()).remark()).contains("waiting for [n2]"));
+        await().untilAsserted(() ->
+                assertThat(ask(0, new GetControllerMetadata()).remark()).contains("waiting for [n2]"));
         assertThat(ask(0, new GetSyncStateData(List.of())).code()).isEqualTo(ReplicaHeartbeat.NOT_LEADER);
     }
 
@@ -190,7 +220,8 @@ class ControllerTest {
         start(0);
         start(1, "controllerDLegerPeers", "n0-%s;n1-%s".formatted(addresses.get(0), addresses.get(1)));
 
-        await().untilAsserted(() -> assertThat(ask(1, new GetControllerMetadata()).remark()).contains("peer lists disagree", "n2:"));
+        await().untilAsserted(() ->
+                assertThat(ask(1, new GetControllerMetadata()).remark()).contains("peer lists disagree", "n2:"));
         assertThat(ask(1, new GetControllerMetadata()).ext().get("isLeader")).isEqualTo("false");
     }
 
@@ -213,9 +244,13 @@ class ControllerTest {
                         .setRetryPolicy(RetryPolicies.noRetry())
                         .setRaftGroup(RaftGroup.valueOf(
                                 RaftGroupId.randomId(),
-                                RaftPeer.newBuilder().setId("n0").setAddress(voters.raftAddress("n0")).build()))
+                                RaftPeer.newBuilder()
+                                        .setId("n0")
+                                        .setAddress(voters.raftAddress("n0"))
+                                        .build()))
                         .build()) {
-            assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0")).list())
+            assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0"))
+                            .list())
                     .hasStackTraceContaining("not a host of controllerDLegerPeers");
             assertThat(node.hasEntries()).isFalse();
         }
@@ -223,7 +258,8 @@ class ControllerTest {
 
     @Test
     void invalidPeersAreNamed() {
-        assertThatThrownBy(() -> settings(0, "controllerDLegerPeers", "10.0.0.1:9878")).hasMessageContaining("is not id-host:port");
+        assertThatThrownBy(() -> settings(0, "controllerDLegerPeers", "10.0.0.1:9878"))
+                .hasMessageContaining("is not id-host:port");
         assertThatThrownBy(() -> settings(7)).hasMessageContaining("[n0, n1, n2] as controllerDLegerSelfId");
     }
 }

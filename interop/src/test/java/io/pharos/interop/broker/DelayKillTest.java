@@ -1,23 +1,24 @@
 package io.pharos.interop.broker;
 
-import io.pharos.protocol.route.KvTable;
-import java.util.concurrent.Callable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
+import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.protocol.frame.Command;
-import java.time.Duration;
-import java.nio.ByteBuffer;
-import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.interop.peer.Lab;
-import org.junit.jupiter.api.Test;
+import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.SendMessage;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.pharos.base.Clock;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.RemotingClient;
-import io.pharos.interop.peer.Broker;
-import io.pharos.interop.peer.NameServer;
+import io.pharos.remoting.RemotingClientConfig;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
 
 /** A broker is killed while it delivers delayed messages. */
 class DelayKillTest {
@@ -29,30 +30,40 @@ class DelayKillTest {
     void eachDelayedMessageIsDeliveredOnce() throws Exception {
         try (Lab lab = new Lab(DelayKillTest.class);
                 EventLoop timer = new EventLoop("test");
-                RemotingClient client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
+                RemotingClient client =
+                        new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
             NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
             Broker broker = lab.broker(BrokerSpec.master("b", server.address())
                     .as(Broker.Kind.PHAROS)
                     .with("autoCreateTopicEnable", "true")
                     .with("messageDelayLevel", "1s"));
             Callable<Long> delivered = () -> GetMaxOffset.Answer.from(
-                            client.call(broker.address(), new GetMaxOffset("T", 0, true), TIMEOUT).get().ext())
+                            client.call(broker.address(), new GetMaxOffset("T", 0, true), TIMEOUT)
+                                    .get()
+                                    .ext())
                     .offset();
             int sent = 0;
             for (int round = 0; round < ROUNDS; round++) {
                 broker.awaiting("its port").until(() -> delivered.call() >= 0);
-                long target = sent + COUNT;
+                int target = sent + COUNT;
                 // Messages keep coming, so that the kill falls between deliveries.
                 while (delivered.call() < target) {
-                    assertThat(client.call(broker.address(), delayed(), TIMEOUT).get().code()).isZero();
+                    assertThat(client.call(broker.address(), delayed(), TIMEOUT)
+                                    .get()
+                                    .code())
+                            .isZero();
                     sent++;
                 }
                 broker.child().kill();
                 broker.restart();
             }
             broker.awaiting("no waiting message").until(() -> {
-                Command info = client.call(broker.address(), new GetBrokerRuntimeInfo(), TIMEOUT).get();
-                String[] progress = KvTable.decode(info.body()).table().get("scheduleMessageOffset_1").split(",", -1);
+                Command info = client.call(broker.address(), new GetBrokerRuntimeInfo(), TIMEOUT)
+                        .get();
+                String[] progress = KvTable.decode(info.body())
+                        .table()
+                        .get("scheduleMessageOffset_1")
+                        .split(",", -1);
                 return progress[0].equals(progress[1]);
             });
 
@@ -62,6 +73,20 @@ class DelayKillTest {
 
     private static SendMessage delayed() {
         return new SendMessage(
-                SendMessage.Form.SHORT, "p", "T", "TBW102", 1, 0, 0, 1, 0, "DELAY\u00011\u0002", 0, false, null, false, ByteBuffer.allocate(8));
+                SendMessage.Form.SHORT,
+                "p",
+                "T",
+                "TBW102",
+                1,
+                0,
+                0,
+                1,
+                0,
+                "DELAY\u00011\u0002",
+                0,
+                false,
+                null,
+                false,
+                ByteBuffer.allocate(8));
     }
 }

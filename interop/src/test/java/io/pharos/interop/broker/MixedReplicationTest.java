@@ -1,29 +1,29 @@
 package io.pharos.interop.broker;
 
-import io.pharos.protocol.broker.ConsumerOffsets;
-import java.nio.ByteBuffer;
-import io.pharos.interop.peer.Release;
-import io.pharos.interop.peer.MqAdmin;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.interop.peer.Lab;
-import org.junit.jupiter.api.AfterAll;
-import java.util.regex.Matcher;
-import java.io.IOException;
-import java.util.HashSet;
-import io.pharos.interop.peer.Sender;
-import java.util.Set;
-import java.nio.file.StandardOpenOption;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.regex.Pattern;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.pharos.interop.broker.Checks.numbers;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
+import io.pharos.interop.peer.Release;
+import io.pharos.interop.peer.Sender;
+import io.pharos.protocol.broker.ConsumerOffsets;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Masters and slaves of different kinds, and the migration from Apache RocketMQ through a Pharos slave. */
 class MixedReplicationTest {
@@ -59,13 +59,15 @@ class MixedReplicationTest {
 
     private static String logEnd(Broker broker) {
         Matcher end = Pattern.compile("commitLogMaxOffset\\s*: (\\d+)")
-                .matcher(ADMIN.run(ADDRESS, "brokerStatus", "-b", broker.address()).out());
+                .matcher(ADMIN.run(ADDRESS, "brokerStatus", "-b", broker.address())
+                        .out());
         assertThat(end.find()).isTrue();
         return end.group(1);
     }
 
     private static void awaitEqualLogs(Broker master, Broker slave) {
-        slave.awaiting("equal logs").untilAsserted(() -> assertThat(logEnd(slave)).isEqualTo(logEnd(master)));
+        slave.awaiting("equal logs")
+                .untilAsserted(() -> assertThat(logEnd(slave)).isEqualTo(logEnd(master)));
     }
 
     private static String haStatus(Broker broker) {
@@ -80,7 +82,8 @@ class MixedReplicationTest {
     @EnumSource(names = {"STOCK", "OLD_STOCK"})
     void apacheSlaveCopiesAPharosMasterAndServesConsumersWithoutIt(Broker.Kind kind) {
         BrokerSpec group = group("ours-" + kind);
-        Broker master = LAB.broker(group.as(Broker.Kind.PHAROS).with("brokerRole", "SYNC_MASTER")).awaitRegistered(NAME_SERVER);
+        Broker master = LAB.broker(group.as(Broker.Kind.PHAROS).with("brokerRole", "SYNC_MASTER"))
+                .awaitRegistered(NAME_SERVER);
         String topic = topic(master);
         ADMIN.mustSucceed(ADDRESS, "updateSubGroup", "-b", master.address(), "-g", "readers-" + kind);
         Sender sender = LAB.sender(Release.V5_5_0, ADDRESS, "writers");
@@ -96,8 +99,9 @@ class MixedReplicationTest {
             topic(slave);
             ADMIN.mustSucceed(ADDRESS, "updateSubGroup", "-b", slave.address(), "-g", "readers-" + kind);
         }
-        slave.awaiting("the master's tables").until(() -> Files.readString(slave.child().folder().resolve("store/config/subscriptionGroup.json"))
-                .contains("readers-" + kind));
+        slave.awaiting("the master's tables")
+                .until(() -> Files.readString(slave.child().folder().resolve("store/config/subscriptionGroup.json"))
+                        .contains("readers-" + kind));
         master.child().kill();
 
         Receiver receiver = LAB.receiver(Release.V5_5_0, ADDRESS);
@@ -126,19 +130,22 @@ class MixedReplicationTest {
 
         sender.stream(topic, 200, 2, COUNT);
         Broker slave = LAB.broker(slave(group, Broker.Kind.PHAROS));
-        slave.awaiting("replication").until(() -> haStatus(slave).contains("#MasterAddr\t" + master.address())
-                && slave.child().logged("following an Apache") > 0);
+        slave.awaiting("replication")
+                .until(() -> haStatus(slave).contains("#MasterAddr\t" + master.address())
+                        && slave.child().logged("following an Apache") > 0);
         // A restart compares the end of its log with the master's.
         slave.child().terminate();
         slave.restart();
         slave.awaitRegistered(NAME_SERVER);
         int next = sender.halt();
         awaitEqualLogs(master, slave);
-        slave.awaiting("the master's offsets")
-                .until(() -> committed(slave, topic, readers) == COUNT);
+        slave.awaiting("the master's offsets").until(() -> committed(slave, topic, readers) == COUNT);
         master.child().kill();
         slave.child().terminate();
-        Files.writeString(slave.child().folder().resolve("broker.conf"), "brokerRole=ASYNC_MASTER\nbrokerId=0\n", StandardOpenOption.APPEND);
+        Files.writeString(
+                slave.child().folder().resolve("broker.conf"),
+                "brokerRole=ASYNC_MASTER\nbrokerId=0\n",
+                StandardOpenOption.APPEND);
         slave.restart();
         slave.awaitRegistered(NAME_SERVER);
         Sender later = LAB.sender(Release.V5_5_0, ADDRESS, "writers");
@@ -149,7 +156,8 @@ class MixedReplicationTest {
         expected.addAll(numbers(next, 20));
         receiver.start("all", "concurrently", "all-" + kind, topic);
         receiver.start("after", "concurrently", readers, topic);
-        slave.awaiting("every message").until(() -> new HashSet<>(bodies(receiver, "all", topic)).containsAll(expected));
+        slave.awaiting("every message")
+                .until(() -> new HashSet<>(bodies(receiver, "all", topic)).containsAll(expected));
         numbers(0, COUNT).forEach(expected::remove);
         slave.awaiting("the rest").until(() -> new HashSet<>(bodies(receiver, "after", topic)).containsAll(expected));
         assertThat(bodies(receiver, "after", topic)).doesNotContainAnyElementsOf(numbers(0, COUNT));

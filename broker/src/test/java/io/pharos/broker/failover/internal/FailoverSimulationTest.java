@@ -1,15 +1,16 @@
 package io.pharos.broker.failover.internal;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.api.BeforeAll;
-import org.slf4j.LoggerFactory;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** The real controller and replica logic under seeded faults. One seed: {@code -Dseed=N}, which also logs. */
 class FailoverSimulationTest {
@@ -44,13 +45,15 @@ class FailoverSimulationTest {
 
     @Test
     void seedDeterminesTheRun() {
-        assertThat(new Simulation(7, Simulation.Weakness.NONE).run()).isEqualTo(new Simulation(7, Simulation.Weakness.NONE).run());
+        assertThat(new Simulation(7, Simulation.Weakness.NONE).run())
+                .isEqualTo(new Simulation(7, Simulation.Weakness.NONE).run());
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void eachRuleIsNeeded(Simulation.Weakness weakness) {
-        assertThat(LongStream.range(0, 200).anyMatch(seed -> new Simulation(seed, weakness).run().loss() != null))
+        assertThat(LongStream.range(0, 200)
+                        .anyMatch(seed -> new Simulation(seed, weakness).run().loss() != null))
                 .as("a seed that loses a confirmed message")
                 .isTrue();
     }

@@ -2,22 +2,23 @@ package io.pharos.broker.failover.internal;
 
 import io.pharos.broker.replication.internal.EpochHistory;
 import io.pharos.broker.replication.internal.LogSender;
+import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.SlaveSession;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.protocol.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.internal.replication.OpenReplication;
-import io.pharos.broker.replication.internal.ReplicaContext;
-import io.pharos.broker.replication.internal.SlaveSession;
-import io.pharos.protocol.json.Json;
-import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.internal.replication.Epoch;
+
 /** A machine with a disk, on which the real {@link Replica}, {@link LogSender} and follower run. */
 final class SimBroker implements ReplicaHost, SimWorld.Server {
     final String address;
     SimLog.Disk disk = new SimLog.Disk();
-    SimWorld.Process process;
+    SimWorld.Program process;
     SimLog log;
     Replica replica;
     String token;
@@ -55,7 +56,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
         incarnation = simulation.nextId();
         intact = false;
         route = Route.HOLD;
-        process = world.new Process(address);
+        process = world.new Program(address);
         process.server = this;
         log = new SimLog(disk, simulation.syncFlush, process, simulation.checker);
         process.every(Duration.ofSeconds(2), log::flush);
@@ -65,7 +66,8 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
         replica = new Replica(
                 context,
                 new Replica.Settings(
-                        new ReplicaHeartbeat.Identity("c", "g", token, address, incarnation, intactSince, minimum, 2_000),
+                        new ReplicaHeartbeat.Identity(
+                                "c", "g", token, address, incarnation, intactSince, minimum, 2_000),
                         SimControllers.ADDRESSES,
                         Duration.ofMillis(1_500),
                         false),
@@ -120,11 +122,14 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
     @Override
     public CompletableFuture<byte[]> handle(Command command, long connection) {
         if (command.code() == FetchLog.SPEC.code()) {
-            return sender.fetch(FetchLog.SPEC.decode(command), connection).thenApply(batch -> Json.bytes(batch.encoded()));
+            return sender.fetch(FetchLog.SPEC.decode(command), connection)
+                    .thenApply(batch -> Json.bytes(batch.encoded()));
         }
         OpenReplication open = OpenReplication.SPEC.decode(command);
-        SlaveSession.Slave slave = new SlaveSession.Slave(open.id(), open.address(), "", open.incarnation(), false, connection);
-        return CompletableFuture.completedFuture(sender.open(slave, open.epoch()).encode());
+        SlaveSession.Slave slave =
+                new SlaveSession.Slave(open.id(), open.address(), "", open.incarnation(), false, connection);
+        return CompletableFuture.completedFuture(
+                sender.open(slave, open.epoch()).encode());
     }
 
     @Override

@@ -1,19 +1,19 @@
 package io.pharos.broker.failover.internal;
 
-import java.util.ArrayList;
-import io.pharos.protocol.internal.controller.ElectMaster;
-import java.util.concurrent.TimeoutException;
-import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.internal.controller.GroupState;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.RequestFailed;
-import java.util.Collection;
 import io.pharos.controller.internal.ControllerState;
 import io.pharos.controller.internal.Elector;
 import io.pharos.controller.internal.GroupStore;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /** Three real {@link Elector}s over what Raft promises: one log, and leaders that may not know that they were replaced. */
 final class SimControllers {
@@ -74,13 +74,13 @@ final class SimControllers {
     }
 
     private final class Node implements GroupStore, SimWorld.Server {
-        final SimWorld.Process process;
+        final SimWorld.Program process;
         final Elector elector;
         final ControllerState state = new ControllerState();
         int applied;
 
         Node(String address) {
-            process = world.new Process(address);
+            process = world.new Program(address);
             process.server = this;
             elector = new Elector(
                     this,
@@ -127,7 +127,8 @@ final class SimControllers {
 
         @Override
         public CompletableFuture<byte[]> handle(Command command, long connection) {
-            return elector.heartbeat(ReplicaHeartbeat.SPEC.decode(command), connection).thenApply(ReplicaHeartbeat.Answer::encode);
+            return elector.heartbeat(ReplicaHeartbeat.SPEC.decode(command), connection)
+                    .thenApply(ReplicaHeartbeat.Answer::encode);
         }
 
         @Override

@@ -1,17 +1,18 @@
 package io.pharos.broker.failover.internal;
 
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.time.Duration;
-import java.util.List;
-import java.util.ArrayList;
-import io.pharos.store.internal.replica.AckPolicy;
-import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.replica.LogBase;
-import java.util.function.Consumer;
 import io.pharos.base.Scheduler;
-import java.nio.ByteBuffer;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.replica.AckPolicy;
+import io.pharos.store.internal.replica.LogBase;
 import io.pharos.store.internal.replica.ReplicaLog;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
 /** A commit log of one run, on a disk that outlives it. A record is a message id; its index is its queue offset. */
 final class SimLog implements ReplicaLog {
     static final int RECORD = Long.BYTES;
@@ -132,7 +133,8 @@ final class SimLog implements ReplicaLog {
     @Override
     public long append(long offset, ByteBuffer bytes) {
         if (!fenced || offset != end()) {
-            checker.violation = "replicated bytes at " + offset + " for a log that ends at " + end() + ", fenced: " + fenced;
+            checker.violation =
+                    "replicated bytes at " + offset + " for a log that ends at " + end() + ", fenced: " + fenced;
         }
         for (int at = bytes.position(); at < bytes.limit(); at += RECORD) {
             add(bytes.getLong(at));

@@ -1,34 +1,36 @@
 package io.pharos.broker.failover.internal;
 
-import io.pharos.server.internal.Peers;
-import java.util.function.BiConsumer;
-import java.util.concurrent.CompletionException;
-import io.pharos.protocol.frame.Request;
-import java.util.Set;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.PriorityQueue;
-import io.pharos.protocol.frame.Reply;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import io.pharos.base.Scheduler;
-import java.util.Random;
-import io.pharos.protocol.frame.RequestFailed;
-import java.util.Comparator;
-import java.util.Map;
-import java.time.Duration;
 import io.pharos.base.Clock;
-import java.util.concurrent.CompletableFuture;
+import io.pharos.base.Scheduler;
 import io.pharos.protocol.frame.Command;
-import java.util.HashMap;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.server.internal.Peers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
 /** Simulated time, processes and network. Everything that happens follows from the seed. */
 final class SimWorld implements Clock {
     final Random random;
-    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
-    private final Map<String, Process> listening = new HashMap<>();
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+    private final Map<String, Program> listening = new HashMap<>();
     private final Set<String> cuts = new HashSet<>();
     private final Map<Long, Long> lastArrival = new HashMap<>();
     private final List<Call> calls = new ArrayList<>();
@@ -39,11 +41,11 @@ final class SimWorld implements Clock {
     /** Whether heartbeats and their responses are lost, delayed and repeated. */
     boolean unreliable;
 
-    BiConsumer<Process, Request> onCall = (from, request) -> {};
+    BiConsumer<Program, Request> onCall = (from, request) -> {};
 
     private record Event(long nanos, long order, Runnable task) {}
 
-    private record Call(Process from, Process to, CompletableFuture<Command> response) {}
+    private record Call(Program from, Program to, CompletableFuture<Command> response) {}
 
     /** A server's side of a process. */
     interface Server {
@@ -96,7 +98,7 @@ final class SimWorld implements Clock {
         unreliable = false;
     }
 
-    boolean refuses(Process from, String address) {
+    boolean refuses(Program from, String address) {
         return !listening.containsKey(address) && !isCut(from.address, address) && !isCut(address, from.address);
     }
 
@@ -105,7 +107,7 @@ final class SimWorld implements Clock {
     }
 
     /** One run of a program at an address. */
-    final class Process implements Scheduler, Peers {
+    final class Program implements Scheduler, Peers {
         final String address;
         private final long number = ++processes;
         Server server;
@@ -113,7 +115,7 @@ final class SimWorld implements Clock {
         private long frozenUntil;
         private long blockedUntil;
 
-        Process(String address) {
+        Program(String address) {
             this.address = address;
             listening.put(address, this);
         }
@@ -173,7 +175,7 @@ final class SimWorld implements Clock {
             onCall.accept(this, request);
             CompletableFuture<Command> response = new CompletableFuture<>();
             schedule(timeout, () -> response.completeExceptionally(new TimeoutException("timeout")));
-            Process to = listening.get(target);
+            Program to = listening.get(target);
             if (to == null) {
                 if (refuses(this, target)) {
                     schedule(Duration.ofMillis(1), () -> response.completeExceptionally(new IOException("refused")));
@@ -183,12 +185,19 @@ final class SimWorld implements Clock {
             calls.add(new Call(this, to, response));
             Command command = Command.request(request.spec().code(), 0, request.toExt(), request.body());
             boolean heartbeat = request instanceof ReplicaHeartbeat;
-            transmit(this, to, heartbeat, () -> serve(to, command, reply ->
-                    transmit(to, this, heartbeat, () -> response.complete(Command.response(0, reply)))));
+            transmit(
+                    this,
+                    to,
+                    heartbeat,
+                    () -> serve(
+                            to,
+                            command,
+                            reply -> transmit(
+                                    to, this, heartbeat, () -> response.complete(Command.response(0, reply)))));
             return response;
         }
 
-        private void serve(Process to, Command command, Consumer<Reply> reply) {
+        private void serve(Program to, Command command, Consumer<Reply> reply) {
             CompletableFuture<byte[]> body;
             try {
                 body = to.server.handle(command, number);
@@ -196,13 +205,14 @@ final class SimWorld implements Clock {
                 body = CompletableFuture.failedFuture(refused);
             }
             var unused = body.whenComplete((bytes, failure) -> {
-                RequestFailed refused = (RequestFailed) (failure instanceof CompletionException ? failure.getCause() : failure);
+                RequestFailed refused =
+                        (RequestFailed) (failure instanceof CompletionException ? failure.getCause() : failure);
                 reply.accept(refused == null ? Reply.ok(bytes) : Reply.failed(refused.code(), refused.remark()));
             });
         }
     }
 
-    private void transmit(Process from, Process to, boolean heartbeat, Runnable arrival) {
+    private void transmit(Program from, Program to, boolean heartbeat, Runnable arrival) {
         int fate = heartbeat && unreliable ? random.nextInt(20) : -1;
         if (fate == 1 || fate == 2) {
             after(random.nextInt(4_000), () -> to.run(arrival));
@@ -213,7 +223,7 @@ final class SimWorld implements Clock {
     }
 
     /** In order, like TCP. */
-    private void send(Process from, Process to, Runnable arrival) {
+    private void send(Program from, Program to, Runnable arrival) {
         long latency = (random.nextInt(50) == 0 ? random.nextInt(200_000) : 200 + random.nextInt(3_000)) * 1_000L;
         at(lastArrival.merge(from.number << 32 | to.number, now + latency, Math::max), () -> {
             if (!isCut(from.address, to.address)) {

@@ -1,14 +1,15 @@
 package io.pharos.broker.failover.internal;
 
-import java.util.Comparator;
 import io.pharos.broker.replication.internal.EpochHistory;
 import io.pharos.protocol.frame.Request;
-import java.util.Set;
-import java.util.List;
-import java.util.ArrayList;
-import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
+
 /** One seeded run of a broker group under load and faults, followed by healing. */
 final class Simulation {
     private static final int FAULTS = 30;
@@ -95,7 +96,8 @@ final class Simulation {
             world.run(random.nextInt(4) == 0 ? random.nextInt(50) : random.nextInt(3_000));
         }
         String stall = checker.violation == null ? heal() : null;
-        return new Outcome(checker.violation, stall, checker.confirmed, controllers.group().masterEpoch());
+        return new Outcome(
+                checker.violation, stall, checker.confirmed, controllers.group().masterEpoch());
     }
 
     private void load() {
@@ -123,7 +125,9 @@ final class Simulation {
             case 9 -> brokers.forEach(broker -> crash(broker, random.nextInt(3_000)));
             case 10 -> {
                 controllers.elect(any(brokers).replica.id(), false);
-                world.after(random.nextInt(200), () -> controllers.elect(any(brokers).replica.id(), false));
+                world.after(
+                        random.nextInt(200),
+                        () -> controllers.elect(any(brokers).replica.id(), false));
             }
             case 11 -> {
                 target.healthy = false;
@@ -140,7 +144,7 @@ final class Simulation {
     }
 
     /** Strikes while a slave joins the set: the master hears no decision, the slave no records, and the others die. */
-    private void ambush(SimWorld.Process from, Request request) {
+    private void ambush(SimWorld.Program from, Request request) {
         if (!faulty
                 || !(request instanceof ReplicaHeartbeat heartbeat)
                 || heartbeat.proposal() == null
@@ -152,9 +156,11 @@ final class Simulation {
             if (heartbeat.proposal().members().getOrDefault(joiner.replica.id(), 0L) > 0 && random.nextInt(6) == 0) {
                 SimControllers.ADDRESSES.forEach(controller -> world.cut(controller, from.address, 2_000));
                 world.cut(from.address, joiner.address, 2_000);
-                world.after(200 + random.nextInt(600), () -> brokers.stream()
-                        .filter(broker -> broker != joiner)
-                        .forEach(broker -> crash(broker, 1_000 + random.nextInt(3_000))));
+                world.after(
+                        200 + random.nextInt(600),
+                        () -> brokers.stream()
+                                .filter(broker -> broker != joiner)
+                                .forEach(broker -> crash(broker, 1_000 + random.nextInt(3_000))));
             }
         }
     }
@@ -165,7 +171,9 @@ final class Simulation {
             brokers.forEach(broker -> others.add(broker.address));
         }
         if (fromControllers) {
-            SimControllers.ADDRESSES.stream().filter(controller -> random.nextInt(5) > 0).forEach(others::add);
+            SimControllers.ADDRESSES.stream()
+                    .filter(controller -> random.nextInt(5) > 0)
+                    .forEach(others::add);
         }
         for (String other : others) {
             world.cut(target.address, other, millis);
@@ -240,7 +248,10 @@ final class Simulation {
         if (checker.confirmed.size() > before && hasEqualLogs()) {
             return null;
         }
-        return controllers.group() + " " + brokers.stream().map(broker -> broker.replica.status() + " end " + broker.log.end()).toList();
+        return controllers.group() + " "
+                + brokers.stream()
+                        .map(broker -> broker.replica.status() + " end " + broker.log.end())
+                        .toList();
     }
 
     private void runHealed() {
@@ -254,7 +265,9 @@ final class Simulation {
 
     private boolean isHealthy() {
         return brokers.stream().anyMatch(SimBroker::isServing)
-                && brokers.stream().allMatch(broker -> broker.isRunning() && broker.replica.status().problem() == null);
+                && brokers.stream()
+                        .allMatch(broker ->
+                                broker.isRunning() && broker.replica.status().problem() == null);
     }
 
     /** Too few members are left to vouch for the log, so the operator elects the longest one. */
@@ -264,7 +277,8 @@ final class Simulation {
                 .anyMatch(member -> brokers.stream().noneMatch(broker -> broker.token.equals(member.token())));
         if (lost && brokers.stream().noneMatch(SimBroker::isServing)) {
             SimBroker best = brokers.stream()
-                    .max(Comparator.comparingLong((SimBroker broker) -> new EpochHistory(broker.epochs, all -> {}).lastEpoch(broker.log.end()))
+                    .max(Comparator.comparingLong((SimBroker broker) ->
+                                    new EpochHistory(broker.epochs, all -> {}).lastEpoch(broker.log.end()))
                             .thenComparingLong(broker -> broker.log.end()))
                     .orElseThrow();
             controllers.elect(best.replica.id(), true);

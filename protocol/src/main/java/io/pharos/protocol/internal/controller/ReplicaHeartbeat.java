@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REPLICA_HEARTBEAT (31090): registers a replica, keeps it alive and carries a master's proposal. The controller holds the
+ * REPLICA_HEARTBEAT (31085): registers a replica, keeps it alive and carries a master's proposal. The controller holds the
  * response until the group changes, or for 400 ms. Responses: 0 with an {@link Answer}; 2007 from a controller that is
  * not the leader; 16 for a copied identity.
  *
@@ -32,7 +32,7 @@ public record ReplicaHeartbeat(
         implements Request {
     public static final int NOT_LEADER = 2007;
     public static final RequestSpec<ReplicaHeartbeat> SPEC = new RequestSpec<>(
-            31_090,
+            31_085,
             "REPLICA_HEARTBEAT",
             command -> Wire.decode("REPLICA_HEARTBEAT", command.body(), ReplicaHeartbeat::read));
 

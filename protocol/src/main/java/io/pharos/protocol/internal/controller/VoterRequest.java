@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * VOTER_REQUEST (31091): between controllers. Each responds to {@code STATUS} with a {@link Status}. The leader removes
+ * VOTER_REQUEST (31086): between controllers. Each responds to {@code STATUS} with a {@link Status}. The leader removes
  * the sender from the Raft group or adds it.
  */
 public record VoterRequest(Operation operation, String voter) implements Request {
     public static final RequestSpec<VoterRequest> SPEC = new RequestSpec<>(
-            31_091,
+            31_086,
             "VOTER_REQUEST",
             command -> Wire.decode(
                     "VOTER_REQUEST",
