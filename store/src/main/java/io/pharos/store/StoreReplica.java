@@ -86,6 +86,11 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
+    public void acceptCorruption() {
+        firstCorrupt = -1;
+    }
+
+    @Override
     public boolean crashed() {
         return crashed;
     }

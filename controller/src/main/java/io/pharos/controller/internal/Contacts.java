@@ -97,6 +97,11 @@ final class Contacts {
                 : null;
     }
 
+    long silenceNanos(Member member, long nowNanos) {
+        Contact contact = of(member);
+        return contact == null ? Long.MAX_VALUE : nowNanos - contact.heardNanos;
+    }
+
     /** Whether a member is known to be dead. A new leader knows neither for a while. */
     boolean isDead(Member member, long nowNanos) {
         Contact contact = of(member);

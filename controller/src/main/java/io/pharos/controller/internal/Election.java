@@ -99,13 +99,17 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     GroupState elect(Member member) {
-        return Transitions.elect(group, member.id(), minimumOf(member), id -> {
-            Member other = group.member(id);
-            Contact contact = other == null ? null : contacts.alive(other, nowNanos);
-            return contact == null
-                    ? other == null || contacts.isDead(other, nowNanos)
-                    : contact.health() == Health.LEAVING;
-        });
+        // The member that has been silent longest is the least likely to come back.
+        List<Member> gone = group.syncStateSet().stream()
+                .filter(other -> other.id() != member.id() && isGone(other))
+                .sorted(Comparator.comparingLong(other -> -contacts.silenceNanos(other, nowNanos)))
+                .toList();
+        return Transitions.elect(group, member.id(), minimumOf(member), gone);
+    }
+
+    private boolean isGone(Member member) {
+        Contact contact = contacts.alive(member, nowNanos);
+        return contact == null ? contacts.isDead(member, nowNanos) : contact.health() == Health.LEAVING;
     }
 
     GroupState appoint(Member member) {

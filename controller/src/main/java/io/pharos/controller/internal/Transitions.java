@@ -6,7 +6,6 @@ import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of a group's state, as pure functions. */
@@ -94,20 +93,16 @@ final class Transitions {
                 .toList();
     }
 
-    /** Elects a member of the set. Members that are gone leave it only while it stays at the minimum. */
-    static GroupState elect(GroupState group, long id, int minInSync, LongPredicate isGone) {
-        int size = group.syncStateSet().size();
-        List<Member> next = new ArrayList<>();
-        for (Member member : group.members()) {
-            if (member.id() == id) {
-                next.add(member.with(true, false));
-            } else if (member.inSync() && size > minInSync && isGone.test(member.id())) {
-                next.add(member.with(false, member.unsure()));
-                size--;
-            } else {
-                next.add(member);
-            }
-        }
+    /** Elects a member of the set. Members that are gone leave it, in the given order, only while it stays at the minimum. */
+    static GroupState elect(GroupState group, long id, int minInSync, List<Member> gone) {
+        List<Member> dropped = gone.stream()
+                .limit(Math.max(0, group.syncStateSet().size() - minInSync))
+                .toList();
+        List<Member> next = group.members().stream()
+                .map(member -> member.id() == id
+                        ? member.with(true, false)
+                        : member.with(member.inSync() && !dropped.contains(member), member.unsure()))
+                .toList();
         return withMaster(group, id, group.masterEpoch() + 1, minInSync, next);
     }
 

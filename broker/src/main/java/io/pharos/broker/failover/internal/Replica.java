@@ -240,6 +240,8 @@ public final class Replica {
     private long beginEpoch(long number) throws IOException {
         host.stopMaster();
         log.flush();
+        // Records after the corruption get confirmed now, so it must never truncate them to fetch it again.
+        log.acceptCorruption();
         epochs.begin(new Epoch(number, settings.identity.incarnation(), log.end()));
         return host.beginEpoch();
     }

@@ -134,6 +134,7 @@ public final class Follower {
             log.truncate(offset);
             state.truncated();
         }
+        log.acceptCorruption();
     }
 
     private void stream(LogReceiver aligned) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,17 +32,25 @@ class FailoverSimulationTest {
 
     @Test
     void nothingConfirmedIsLostAndTheGroupHeals() {
+        Map<Long, String> failures = new TreeMap<>();
         long messages = 0;
         long epochs = 0;
         for (long seed : ONLY == null ? LongStream.range(0, SEEDS).toArray() : new long[] {ONLY}) {
             Simulation.Outcome outcome = new Simulation(seed, Simulation.Weakness.NONE).run();
-            assertThat(outcome.loss()).as("seed %d", seed).isNull();
-            assertThat(outcome.stall()).as("seed %d", seed).isNull();
+            if (outcome.loss() != null || outcome.stall() != null) {
+                failures.put(seed, outcome.loss() != null ? outcome.loss() : outcome.stall());
+            }
             messages += outcome.confirmed().size();
             epochs += outcome.epochs();
         }
+        assertThat(failures).as("failures by seed").isEmpty();
         assertThat(messages).isGreaterThan(ONLY == null ? 100L * SEEDS : 0);
         assertThat(epochs).isGreaterThan(ONLY == null ? 5L * SEEDS : 0);
+    }
+
+    @Test
+    void masterWithACorruptRecordKeepsWhatItConfirmedAfterIt() {
+        assertThat(new Simulation(1_069, Simulation.Weakness.NONE).run().loss()).isNull();
     }
 
     @Test

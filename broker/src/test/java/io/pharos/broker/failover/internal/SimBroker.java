@@ -47,6 +47,12 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
         return isRunning() && route.kind() == Route.Kind.LOCAL;
     }
 
+    /** Of its log before any corruption. */
+    ReplicaHeartbeat.Position position() {
+        long end = disk.firstCorrupt < 0 ? log.end() : disk.firstCorrupt;
+        return new ReplicaHeartbeat.Position(0, new EpochHistory(epochs, all -> {}).lastEpoch(end), end);
+    }
+
     void start() {
         if (isRunning()) {
             return;
@@ -54,6 +60,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
         Simulation.Weakness weakness = simulation.weakness;
         long intactSince = intact || weakness == Simulation.Weakness.RULE_5 ? incarnation : 0;
         incarnation = simulation.nextId();
+        world.trace("start", address, "records", disk.records.size(), "corrupt", disk.firstCorrupt, "epochs", epochs);
         intact = false;
         route = Route.HOLD;
         process = world.new Program(address);
@@ -80,6 +87,8 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     void kill(boolean hostSurvives) {
         if (isRunning()) {
+            world.trace(
+                    "kill", address, "records", disk.records.size(), "confirmed", simulation.checker.confirmed.size());
             process.kill(hostSurvives);
         }
     }

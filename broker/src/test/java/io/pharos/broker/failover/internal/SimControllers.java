@@ -116,6 +116,7 @@ final class SimControllers {
                 if (proposedIn == term) {
                     log.add(next);
                     committed.apply(next);
+                    world.trace("committed", next);
                     process.schedule(Duration.ZERO, () -> {
                         catchUp();
                         result.complete(null);

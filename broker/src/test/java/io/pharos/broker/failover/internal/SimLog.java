@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 /** A commit log of one run, on a disk that outlives it. A record is a message id; its index is its queue offset. */
 final class SimLog implements ReplicaLog {
     static final int RECORD = Long.BYTES;
+    static final long CORRUPT = 0;
 
     private final Disk disk;
     private final boolean syncFlush;
@@ -43,10 +44,15 @@ final class SimLog implements ReplicaLog {
         final List<Long> confirmed = new ArrayList<>();
         String violation;
 
+        /** A record that was corrupt before anybody confirmed it is a hole, which another replica may still have. */
+        boolean matches(int index, long id) {
+            return confirmed.get(index) == id || confirmed.get(index) == CORRUPT;
+        }
+
         void confirm(int index, long id) {
             if (index == confirmed.size()) {
                 confirmed.add(id);
-            } else if (confirmed.get(index) != id && violation == null) {
+            } else if (!matches(index, id) && violation == null) {
                 violation = "offset " + index + " had message " + confirmed.get(index) + " and now has " + id;
             }
         }
@@ -169,6 +175,11 @@ final class SimLog implements ReplicaLog {
     @Override
     public void onAdvance(Runnable listener) {
         listeners.add(listener);
+    }
+
+    @Override
+    public void acceptCorruption() {
+        disk.firstCorrupt = -1;
     }
 
     @Override

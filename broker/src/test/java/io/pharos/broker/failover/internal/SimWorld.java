@@ -24,9 +24,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Simulated time, processes and network. Everything that happens follows from the seed. */
 final class SimWorld implements Clock {
+    private static final Logger LOG = LoggerFactory.getLogger(SimWorld.class);
+
     final Random random;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
@@ -66,6 +70,10 @@ final class SimWorld implements Clock {
     @Override
     public long monotonicNanos() {
         return now;
+    }
+
+    void trace(Object... event) {
+        LOG.info("at {} ms: {}", wallMillis(), event);
     }
 
     void after(long millis, Runnable task) {

@@ -1,6 +1,5 @@
 package io.pharos.broker.failover.internal;
 
-import io.pharos.broker.replication.internal.EpochHistory;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
@@ -9,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** One seeded run of a broker group under load and faults, followed by healing. */
 final class Simulation {
@@ -196,6 +196,7 @@ final class Simulation {
         if (!faulty || minInSync == 1 || !mayLoseData()) {
             return;
         }
+        world.trace("data loss", broker.address);
         lossy = broker;
         lossyIncarnation = broker.incarnation;
         broker.kill(random.nextBoolean());
@@ -207,7 +208,7 @@ final class Simulation {
                 broker.keepOnly(size);
                 if (size > 0) {
                     int corrupt = random.nextInt(size);
-                    broker.disk.records.set(corrupt, 0L);
+                    broker.disk.records.set(corrupt, SimLog.CORRUPT);
                     broker.disk.firstCorrupt = (long) corrupt * SimLog.RECORD;
                 }
             }
@@ -260,7 +261,10 @@ final class Simulation {
     }
 
     private boolean hasEqualLogs() {
-        return brokers.stream().allMatch(broker -> broker.disk.records.equals(checker.confirmed));
+        return brokers.stream()
+                .allMatch(broker -> broker.disk.records.size() == checker.confirmed.size()
+                        && IntStream.range(0, checker.confirmed.size())
+                                .allMatch(index -> checker.matches(index, broker.disk.records.get(index))));
     }
 
     private boolean isHealthy() {
@@ -277,9 +281,7 @@ final class Simulation {
                 .anyMatch(member -> brokers.stream().noneMatch(broker -> broker.token.equals(member.token())));
         if (lost && brokers.stream().noneMatch(SimBroker::isServing)) {
             SimBroker best = brokers.stream()
-                    .max(Comparator.comparingLong((SimBroker broker) ->
-                                    new EpochHistory(broker.epochs, all -> {}).lastEpoch(broker.log.end()))
-                            .thenComparingLong(broker -> broker.log.end()))
+                    .max(Comparator.comparing(SimBroker::position, ReplicaHeartbeat.Position.BY_LOG))
                     .orElseThrow();
             controllers.elect(best.replica.id(), true);
         }

@@ -35,6 +35,9 @@ public interface ReplicaLog {
     /** Offset of the first corrupt range that this run's recovery replaced; negative for none, or once truncated. */
     long firstCorrupt();
 
+    /** The replaced ranges are part of the group's log from now on, so {@link #firstCorrupt} forgets them. */
+    void acceptCorruption();
+
     /** Whether the previous run did not close the store. */
     boolean crashed();
 
