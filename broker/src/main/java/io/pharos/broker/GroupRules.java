@@ -1,5 +1,6 @@
 package io.pharos.broker;
 
+import java.util.function.BiPredicate;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
@@ -33,6 +34,7 @@ final class GroupRules implements PullGroups, RetryGroups {
     private final QueueLocks locks;
     private final Executor creating;
     private final LogLimiter noise;
+    private volatile BiPredicate<String, String> poppedLast = (group, topic) -> false;
 
     /** Groups that are to be created: many pulls use one before it is there. */
     private final Set<String> wanted = ConcurrentHashMap.newKeySet();
@@ -55,6 +57,18 @@ final class GroupRules implements PullGroups, RetryGroups {
         this.locks = locks;
         this.creating = creating;
         this.noise = noise;
+    }
+
+    /** Sets the test for whether a group's latest progress in a topic was made by pop. */
+    void poppedLastBy(BiPredicate<String, String> groupAndTopic) {
+        poppedLast = groupAndTopic;
+    }
+
+    @Override
+    public boolean onlyPops(String group, String topic) {
+        ConsumerGroup online = clients.group(group);
+        return poppedLast.test(group, topic)
+                && (online == null || online.members().stream().noneMatch(member -> member.membership().isPushed()));
     }
 
     /** Whether a group exists, or is being created after its first use. */

@@ -71,6 +71,7 @@ final class PopSetup implements PopRules, PopProgress {
         files.state().register(modes);
         files.role().register(service);
         files.offsets().follow(this);
+        messaging.groups().poppedLastBy(service::poppedLast);
     }
 
     PopService service() {
@@ -141,7 +142,7 @@ final class PopSetup implements PopRules, PopProgress {
         for (int id = 0; id < config.readQueues() || files.store().hasQueue(topic, id); id++) {
             queues.add(new GroupQueue(group, topic, id));
         }
-        // Retries that Apache RocketMQ left in a store that was taken over.
+        // Resent dead letters, and retries that Apache RocketMQ left in a store that was taken over.
         for (int flag = 1; flag <= 2; flag++) {
             String retries = PopReceipt.storedTopic(group, topic, flag);
             if (files.topics().find(retries) != null

@@ -10,6 +10,11 @@ public interface RetryGroups {
      */
     Retry of(String group);
 
+    /** Whether a group consumes a topic only by pop, and so does not read its plain retry topic. */
+    default boolean onlyPops(String group, String topic) {
+        return false;
+    }
+
     /**
      * How failed messages are treated.
      *

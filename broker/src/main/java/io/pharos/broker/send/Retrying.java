@@ -1,5 +1,6 @@
 package io.pharos.broker.send;
 
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendBack;
@@ -68,8 +69,16 @@ public final class Retrying {
     /** Whether a message to a retry topic needs one that is not there: to create it waits for the disk. */
     boolean mustCreateFor(SendMessage request) {
         String group = groupOf(request);
-        return topics.find(request.topic()) == null
-                || (!isWanted(request, groups.of(group)) && topics.find(Names.DEAD_LETTERS + group) == null);
+        return topics.find(request.topic()) == null || topics.find(destination(request, group)) == null;
+    }
+
+    /** Where a message that was sent to a retry topic is stored. Pop consumers read another retry topic for each topic. */
+    private String destination(SendMessage request, String group) {
+        if (!isWanted(request, groups.of(group))) {
+            return Names.DEAD_LETTERS + group;
+        }
+        String origin = MessageProperties.get(request.properties(), MessageProperties.RETRY_TOPIC);
+        return origin != null && groups.onlyPops(group, origin) ? PopReceipt.storedTopic(group, origin, 2) : request.topic();
     }
 
     private static String groupOf(SendMessage request) {
@@ -173,12 +182,11 @@ public final class Retrying {
 
     /** A message that a consumer sent to its retry topic itself: as it is, or on its way to the dead letters. */
     Message perhapsDead(Message message, SendMessage request) {
-        String group = groupOf(request);
-        if (isWanted(request, groups.of(group))) {
+        String name = destination(request, groupOf(request));
+        if (name.equals(request.topic())) {
             return message;
         }
-        TopicConfig topic =
-                created(Names.DEAD_LETTERS + group, 1, message.bornHost().address());
+        TopicConfig topic = created(name, 1, message.bornHost().address());
         writability.checkTopic(topic);
         return new Message(
                 topic.name(),
@@ -189,7 +197,7 @@ public final class Retrying {
                 message.bornHost(),
                 message.reconsumeTimes(),
                 0,
-                undelayed(message.properties()),
+                name.startsWith(Names.DEAD_LETTERS) ? undelayed(message.properties()) : message.properties(),
                 message.body());
     }
 

@@ -147,6 +147,12 @@ final class PopOffsets {
         return Math.max(0, position.cursor() - position.leases() - committed);
     }
 
+    /** Whether a consumer offset of the group lies after what it has popped. */
+    boolean isOvertaken(GroupTopic key) {
+        return state.of(key).entrySet().stream()
+                .anyMatch(queue -> committed(key.queue(queue.getKey())) > queue.getValue().position().cursor());
+    }
+
     private long committed(GroupQueue queue) {
         return offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(-1);
     }

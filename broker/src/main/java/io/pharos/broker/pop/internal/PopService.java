@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.protocol.route.Names;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
@@ -349,6 +350,11 @@ public final class PopService implements ArrivalListener, MasterService {
         return !context.state().of(new GroupTopic(group, topic)).isEmpty();
     }
 
+    /** Whether a group has popped from a topic, and no pull consumer has got further since. */
+    public boolean poppedLast(String group, String topic) {
+        return isPopping(group, topic) && !context.offsets().isOvertaken(new GroupTopic(group, topic));
+    }
+
     /** A group's offsets were reset. */
     public void offsetsReset(String group, String topic) {
         Poller poller = findPoller(group, topic);
@@ -370,6 +376,11 @@ public final class PopService implements ArrivalListener, MasterService {
         Map<String, Poller> byGroup = pollers.get(topic);
         if (byGroup != null) {
             byGroup.values().forEach(Poller::wakeUp);
+        }
+        int plus = topic.startsWith(Names.RETRY) ? topic.indexOf('+') : -1;
+        Poller retrying = plus < 0 ? null : findPoller(topic.substring(Names.RETRY.length(), plus), topic.substring(plus + 1));
+        if (retrying != null) {
+            retrying.wakeUp();
         }
     }
 
