@@ -36,6 +36,7 @@ final class Caller implements Connection {
     private final String clientId;
     private final @Nullable String accessKey;
     private final @Nullable Credential credential;
+    private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private volatile boolean cancelled;
 
     Caller(PeerConnection connection, Metadata headers, BrokerCore core) {
@@ -107,6 +108,16 @@ final class Caller implements Connection {
     /** For work that outlives the call. */
     Caller detached() {
         return new Caller(this);
+    }
+
+    /** The call was cancelled or its connection has closed, before the whole response was written. */
+    void abort() {
+        cancel();
+        aborted.complete(null);
+    }
+
+    void whenAborted(Runnable action) {
+        CompletableFuture<Void> unused = aborted.thenRun(action);
     }
 
     void cancel() {

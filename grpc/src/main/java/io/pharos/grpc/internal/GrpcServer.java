@@ -38,12 +38,11 @@ final class GrpcServer {
     private static final long MIN_CLIENT_PING_SECONDS = 5;
     private static final long STOP_SECONDS = 2;
 
-    /**
-     * gRPC logs a stack trace for each misbehaving peer, and protobuf a warning that {@link RequestParser} deals with. The
-     * references keep the levels from being garbage collected.
-     */
-    private static final List<java.util.logging.Logger> LIBRARY_LOGS = List.of(
-            java.util.logging.Logger.getLogger("io.grpc"), java.util.logging.Logger.getLogger("com.google.protobuf"));
+    /** gRPC logs a stack trace for each misbehaving peer. The reference keeps the level from being garbage collected. */
+    private static final java.util.logging.Logger GRPC_LOG = java.util.logging.Logger.getLogger("io.grpc");
+
+    /** Without it, protobuf prepares a warning for each parsed message. {@link RequestParser} deals with its cause. */
+    private static final String ACCEPT_OLD_GENERATED_CODE = "com.google.protobuf.use_unsafe_pre22_gencode";
 
     private final EventLoopGroup loops;
     private final WorkerPool inflating = new WorkerPool("grpc-inflate", 1, INFLATE_QUEUE);
@@ -70,7 +69,8 @@ final class GrpcServer {
     }
 
     GrpcServer(BrokerCore core, ServerSocketChannel socket) throws IOException {
-        LIBRARY_LOGS.forEach(log -> log.setLevel(Level.SEVERE));
+        GRPC_LOG.setLevel(Level.SEVERE);
+        System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
         BrokerConfig config = core.config();
         int threads = config.whole(ServerKeys.EVENT_LOOP_THREADS);
         loops = new MultiThreadIoEventLoopGroup(

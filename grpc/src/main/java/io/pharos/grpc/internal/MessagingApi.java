@@ -204,7 +204,7 @@ final class MessagingApi {
 
                 @Override
                 public void onCancel() {
-                    call.caller().cancel();
+                    call.caller().abort();
                 }
             };
         });

@@ -163,13 +163,25 @@ final class Receiving {
             if (lent != null) {
                 lent.release();
             }
-            for (Handles.Receipt receipt : receipts.subList(delivered, receipts.size())) {
-                CompletableFuture<Reply> unused = brokers.call(
-                        caller.detached(),
-                        receipt.brokerName(),
-                        receipt.topic(),
-                        new ChangeInvisibleTime(receipt.ack(), 0, true));
-            }
+            giveBack(caller, receipts.subList(delivered, receipts.size()));
+            giveBackIfAborted(caller, receipts.subList(0, delivered));
+        }
+    }
+
+    /** Keeps only the receipts, not the records. */
+    private void giveBackIfAborted(Caller caller, List<Handles.Receipt> receipts) {
+        caller.whenAborted(() -> giveBack(caller, receipts));
+    }
+
+    /** Makes messages that did not reach the client visible again, without counting an attempt. */
+    private void giveBack(Caller caller, List<Handles.Receipt> receipts) {
+        for (Handles.Receipt receipt : receipts) {
+            sessions.stopRenewing(caller, receipt.text());
+            CompletableFuture<Reply> unused = brokers.call(
+                    caller.detached(),
+                    receipt.brokerName(),
+                    receipt.topic(),
+                    new ChangeInvisibleTime(receipt.ack(), 0, true));
         }
     }
 }

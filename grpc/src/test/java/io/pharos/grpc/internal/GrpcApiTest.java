@@ -317,6 +317,24 @@ class GrpcApiTest {
     }
 
     @Test
+    void messagesOfACancelledCallReturnAtOnce() throws Exception {
+        start();
+        send(client, message("x".repeat(1 << 20)));
+        Channel slow = rig.connect(rig.channelBuilder().usePlaintext().flowControlWindow(65_535), "slow");
+        GrpcRig.Exchange<ReceiveMessageRequest, ReceiveMessageResponse> unread =
+                new GrpcRig.Exchange<>(slow, MessagingServiceGrpc.getReceiveMessageMethod()).start(1);
+        unread.call.sendMessage(receiveRequest(0, LONG).setAutoRenew(true).build());
+        unread.call.halfClose();
+        assertStatus(unread.next().getStatus(), Code.OK, "");
+
+        unread.call.cancel("the deadline has passed", null);
+
+        assertThat(receive(client, receiveRequest(LONG, 30_000)).messages())
+                .extracting(message -> message.getSystemProperties().getDeliveryAttempt())
+                .containsExactly(1);
+    }
+
+    @Test
     void credentialsAddressListsAndRatesApply() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("credentials.json"),

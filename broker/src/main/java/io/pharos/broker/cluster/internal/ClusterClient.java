@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterClient implements AutoCloseable {
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(1);
     private static final long REFRESH_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long MAX_AGE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int MAX_CACHED_ROUTES = 10_000;
 
     private final RemotingClientConfig config;
@@ -66,7 +67,7 @@ public final class ClusterClient implements AutoCloseable {
         return ask(topic, nameServers.get(), 0, false);
     }
 
-    /** The last known route, which is refreshed in the background; else as {@link #route}. */
+    /** A route that was used lately, which is refreshed in the background; else as {@link #route}. */
     public CompletableFuture<Optional<TopicRoute>> cachedRoute(String topic) {
         Known known = routes.getIfPresent(topic);
         if (known == null) {
@@ -75,7 +76,10 @@ public final class ClusterClient implements AutoCloseable {
         long now = clock.monotonicNanos();
         if (now - known.checkedNanos > REFRESH_NANOS
                 && routes.asMap().replace(topic, known, new Known(known.route, now))) {
-            CompletableFuture<?> unused = route(topic);
+            CompletableFuture<Optional<TopicRoute>> fresh = route(topic);
+            if (now - known.checkedNanos > MAX_AGE_NANOS) {
+                return fresh;
+            }
         }
         return CompletableFuture.completedFuture(Optional.of(known.route));
     }
