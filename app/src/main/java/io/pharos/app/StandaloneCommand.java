@@ -136,7 +136,7 @@ final class StandaloneCommand implements Callable<Integer> {
         nameServer.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("broker        " + broker.address());
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
-        out.println("  gRPC        " + StandaloneGrpc.open(broker));
+        out.println("  gRPC        " + StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT));
         consoleUrl.ifPresent(url -> out.println("console       " + url));
         out.println("data          " + folder);
         out.println();

@@ -9,18 +9,18 @@ import java.io.IOException;
 
 /** Serves gRPC on the default port, unless that is taken or the configuration says otherwise. */
 final class StandaloneGrpc {
-    private static final int DEFAULT_PORT = 8081;
+    static final int DEFAULT_PORT = 8081;
 
     private StandaloneGrpc() {}
 
     /** Returns the endpoint, or why there is none. */
-    static String open(Broker broker) {
+    static String open(Broker broker, int defaultPort) {
         BrokerCore core = broker.core();
         if (!core.config().isSet(BrokerKeys.GRPC_SERVER_PORT)) {
             try {
-                GrpcPort.open(core, DEFAULT_PORT);
+                GrpcPort.open(core, defaultPort);
             } catch (IOException taken) {
-                return "off (port " + DEFAULT_PORT + " is taken; choose another with --set grpcServerPort=PORT)";
+                return "off (port " + defaultPort + " is taken; choose another with --set grpcServerPort=PORT)";
             }
         }
         GetGrpcEndpoint.Answer endpoint = core.grpcEndpoint("");

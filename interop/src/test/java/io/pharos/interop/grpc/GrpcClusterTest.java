@@ -1,5 +1,12 @@
 package io.pharos.interop.grpc;
 
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.consumer.PoppedMessage;
+import java.util.Map;
+import java.util.HashMap;
+import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.client.message.Message;
@@ -52,6 +59,36 @@ class GrpcClusterTest extends GrpcClientCases {
 
         awaitNoLag(group, topic);
         assertThat(seen.get()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void leasesAndAcknowledgementsSurviveAKill() {
+        NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
+        Broker broker = lab.broker(BrokerSpec.master("killed", server.address())
+                        .as(Broker.Kind.PHAROS)
+                        .with("autoCreateTopicEnable", "true"))
+                .awaitRegistered(server);
+        try (PharosClient client = PharosClient.builder(server.address()).requestTimeout(TIMEOUT).connect()) {
+            Producer producer = client.producer().sendTimeout(TIMEOUT).start();
+            List.of("acknowledged", "held", "returned").forEach(body -> producer.send(Message.of("Killed", body)));
+            PopConsumer consumer = client.consumer("killed").subscribe("Killed").startPopping();
+            Map<String, PoppedMessage> held = new HashMap<>();
+            while (held.size() < 3) {
+                consumer.receive(3, Duration.ofHours(1), TIMEOUT).forEach(popped -> held.put(popped.message().text(), popped));
+            }
+            consumer.ack(held.get("acknowledged"));
+
+            broker.restart();
+
+            eventually().ignoreExceptions().untilAsserted(() -> consumer.changeInvisibleTime(held.get("returned"), Duration.ofMillis(1)));
+            assertThat(consumer.receive(32, Duration.ofHours(1), TIMEOUT))
+                    .extracting(popped -> popped.message().text())
+                    .containsExactly("returned");
+            assertThat(consumer.receive(32, TIMEOUT, Duration.ZERO)).isEmpty();
+            consumer.changeInvisibleTime(held.get("held"), TIMEOUT);
+            assertThatThrownBy(() -> consumer.changeInvisibleTime(held.get("acknowledged"), TIMEOUT))
+                    .hasMessageContaining("already acknowledged");
+        }
     }
 
     @Test
