@@ -8,6 +8,6 @@ ENV PATH=/opt/pharos/current/bin:$PATH
 USER 10001
 WORKDIR /var/lib/pharos
 VOLUME /var/lib/pharos
-EXPOSE 9876 10909 10911
+EXPOSE 8081 9876 10909 10911
 ENTRYPOINT ["/opt/pharos/current/bin/pharos"]
 CMD ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1"]

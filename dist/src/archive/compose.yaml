@@ -9,6 +9,7 @@ services:
     command: ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "operatorAllow=*"]
     hostname: pharos
     ports:
+      - "127.0.0.1:8081:8081"
       - "127.0.0.1:9876:9876"
       - "127.0.0.1:10909:10909"
       - "127.0.0.1:10911:10911"

@@ -56,7 +56,8 @@ class PopOperationsTest {
     @Test
     void aDrainWaitsForTheAcknowledgement() {
         PoppedMessage held = consumer.receive(1, LONG.multipliedBy(5), LONG).get(0);
-        Drain drain = new Drain(broker, new DrainOptions(true, true, Set.of(), Set.of(), DrainOptions.DEFAULT_QUIET_PERIOD));
+        Drain drain =
+                new Drain(broker, new DrainOptions(true, true, Set.of(), Set.of(), DrainOptions.DEFAULT_QUIET_PERIOD));
         drain.step();
         drain.step();
         assertThat(drain.step().blockers()).extracting(Blocker::subject).containsExactly("group billing on orders");
@@ -69,9 +70,11 @@ class PopOperationsTest {
     @Test
     void aResentDeadLetterReachesTheGroup() {
         consumer.changeInvisibleTime(consumer.receive(1, LONG, LONG).get(0), Duration.ZERO);
-        CompletableFuture<List<PoppedMessage>> waiting = CompletableFuture.supplyAsync(() -> consumer.receive(1, LONG, LONG));
+        CompletableFuture<List<PoppedMessage>> waiting =
+                CompletableFuture.supplyAsync(() -> consumer.receive(1, LONG, LONG));
 
-        await().atMost(LONG).until(() -> cluster.run("dlq resend billing -y").out().contains("1 resent"));
+        await().atMost(LONG)
+                .until(() -> cluster.run("dlq resend billing -y").out().contains("1 resent"));
 
         PoppedMessage again = waiting.join().get(0);
         assertThat(again.message().text()).isEqualTo("one");

@@ -1,6 +1,5 @@
 package io.pharos.broker;
 
-import java.util.function.BiPredicate;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +68,9 @@ final class GroupRules implements PullGroups, RetryGroups {
     public boolean onlyPops(String group, String topic) {
         ConsumerGroup online = clients.group(group);
         return poppedLast.test(group, topic)
-                && (online == null || online.members().stream().noneMatch(member -> member.membership().isPushed()));
+                && (online == null
+                        || online.members().stream()
+                                .noneMatch(member -> member.membership().isPushed()));
     }
 
     /** Whether a group exists, or is being created after its first use. */

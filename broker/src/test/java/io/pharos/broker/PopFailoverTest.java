@@ -49,7 +49,11 @@ class PopFailoverTest {
         Map<String, AckMessage> late = pop(first);
         ok(first, late.get("acknowledged"));
 
-        await().until(() -> group.rig.asking(group.controller(), new ElectMaster("b", 2, false)).get().code() == 0);
+        await().until(() -> group.rig
+                        .asking(group.controller(), new ElectMaster("b", 2, false))
+                        .get()
+                        .code()
+                == 0);
         await().until(() -> "master".equals(group.info(second).get("pharosRole")));
 
         assertThat(pop(second)).isEmpty();

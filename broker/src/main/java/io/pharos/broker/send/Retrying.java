@@ -1,8 +1,8 @@
 package io.pharos.broker.send;
 
-import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
@@ -78,7 +78,9 @@ public final class Retrying {
             return Names.DEAD_LETTERS + group;
         }
         String origin = MessageProperties.get(request.properties(), MessageProperties.RETRY_TOPIC);
-        return origin != null && groups.onlyPops(group, origin) ? PopReceipt.storedTopic(group, origin, 2) : request.topic();
+        return origin != null && groups.onlyPops(group, origin)
+                ? PopReceipt.storedTopic(group, origin, 2)
+                : request.topic();
     }
 
     private static String groupOf(SendMessage request) {

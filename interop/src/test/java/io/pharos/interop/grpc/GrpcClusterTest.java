@@ -1,14 +1,11 @@
 package io.pharos.interop.grpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.interop.peer.Broker;
@@ -17,8 +14,11 @@ import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.testkit.TestPorts;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -68,19 +68,23 @@ class GrpcClusterTest extends GrpcClientCases {
                         .as(Broker.Kind.PHAROS)
                         .with("autoCreateTopicEnable", "true"))
                 .awaitRegistered(server);
-        try (PharosClient client = PharosClient.builder(server.address()).requestTimeout(TIMEOUT).connect()) {
+        try (PharosClient client =
+                PharosClient.builder(server.address()).requestTimeout(TIMEOUT).connect()) {
             Producer producer = client.producer().sendTimeout(TIMEOUT).start();
             List.of("acknowledged", "held", "returned").forEach(body -> producer.send(Message.of("Killed", body)));
             PopConsumer consumer = client.consumer("killed").subscribe("Killed").startPopping();
             Map<String, PoppedMessage> held = new HashMap<>();
             while (held.size() < 3) {
-                consumer.receive(3, Duration.ofHours(1), TIMEOUT).forEach(popped -> held.put(popped.message().text(), popped));
+                consumer.receive(3, Duration.ofHours(1), TIMEOUT)
+                        .forEach(popped -> held.put(popped.message().text(), popped));
             }
             consumer.ack(held.get("acknowledged"));
 
             broker.restart();
 
-            eventually().ignoreExceptions().untilAsserted(() -> consumer.changeInvisibleTime(held.get("returned"), Duration.ofMillis(1)));
+            eventually()
+                    .ignoreExceptions()
+                    .untilAsserted(() -> consumer.changeInvisibleTime(held.get("returned"), Duration.ofMillis(1)));
             assertThat(consumer.receive(32, Duration.ofHours(1), TIMEOUT))
                     .extracting(popped -> popped.message().text())
                     .containsExactly("returned");

@@ -150,7 +150,8 @@ final class PopOffsets {
     /** Whether a consumer offset of the group lies after what it has popped. */
     boolean isOvertaken(GroupTopic key) {
         return state.of(key).entrySet().stream()
-                .anyMatch(queue -> committed(key.queue(queue.getKey())) > queue.getValue().position().cursor());
+                .anyMatch(queue -> committed(key.queue(queue.getKey()))
+                        > queue.getValue().position().cursor());
     }
 
     private long committed(GroupQueue queue) {

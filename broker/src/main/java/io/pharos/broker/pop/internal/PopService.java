@@ -1,6 +1,5 @@
 package io.pharos.broker.pop.internal;
 
-import io.pharos.protocol.route.Names;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
@@ -17,6 +16,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Records;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.ArrivalListener;
@@ -378,7 +378,8 @@ public final class PopService implements ArrivalListener, MasterService {
             byGroup.values().forEach(Poller::wakeUp);
         }
         int plus = topic.startsWith(Names.RETRY) ? topic.indexOf('+') : -1;
-        Poller retrying = plus < 0 ? null : findPoller(topic.substring(Names.RETRY.length(), plus), topic.substring(plus + 1));
+        Poller retrying =
+                plus < 0 ? null : findPoller(topic.substring(Names.RETRY.length(), plus), topic.substring(plus + 1));
         if (retrying != null) {
             retrying.wakeUp();
         }
