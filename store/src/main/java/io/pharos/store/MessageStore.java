@@ -65,7 +65,7 @@ public final class MessageStore implements AutoCloseable {
     private final Retention retention;
     private final EventLoop flushing;
     private final EventLoop indexing;
-    private final ReplicaLog replica;
+    private final StoreReplica replica;
     private final TopicDeletion deletion;
     private volatile boolean clean;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -148,6 +148,7 @@ public final class MessageStore implements AutoCloseable {
         store.replica.fence("the broker has no role yet; send to another broker");
         store.replica.policy(AckPolicy.CONFIRMED, settings.syncTimeout());
         try {
+            store.replica.keepCorruptionIn(settings.root().resolve("corrupt-from"));
             store.writer
                     .tracker()
                     .unconfirm(

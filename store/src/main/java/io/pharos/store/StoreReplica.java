@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.base.FileOps;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.LogScanner;
@@ -14,6 +15,8 @@ import io.pharos.store.internal.replica.LogBase;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +35,7 @@ final class StoreReplica implements ReplicaLog {
     private final Truncation truncation;
     private final boolean crashed;
     private volatile long firstCorrupt;
+    private @Nullable Path corruptionFile;
 
     StoreReplica(
             StoreLoader.Opened opened,
@@ -48,6 +52,26 @@ final class StoreReplica implements ReplicaLog {
         this.retention = retention;
         this.truncation = truncation;
         this.crashed = crashed;
+    }
+
+    /** Recovery replaces a corrupt range only once, so a replica keeps its offset until it has dealt with it. */
+    void keepCorruptionIn(Path file) throws IOException {
+        corruptionFile = file;
+        byte[] kept = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        if (kept.length == Long.BYTES) {
+            long earlier = Math.max(
+                    log.start(), Math.min(log.end(), ByteBuffer.wrap(kept).getLong()));
+            firstCorrupt = firstCorrupt < 0 ? earlier : Math.min(firstCorrupt, earlier);
+        }
+        if (firstCorrupt >= 0) {
+            FileOps.system()
+                    .writeAndSync(
+                            file,
+                            ByteBuffer.allocate(Long.BYTES)
+                                    .putLong(firstCorrupt)
+                                    .array());
+            FileOps.system().syncFolder(file.resolveSibling("."));
+        }
     }
 
     @Override
@@ -86,7 +110,10 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
-    public void acceptCorruption() {
+    public void acceptCorruption() throws IOException {
+        if (corruptionFile != null && Files.deleteIfExists(corruptionFile)) {
+            FileOps.system().syncFolder(corruptionFile.resolveSibling("."));
+        }
         firstCorrupt = -1;
     }
 
@@ -180,7 +207,7 @@ final class StoreReplica implements ReplicaLog {
     public void truncate(long offset) throws IOException {
         truncation.truncate(offset);
         if (offset <= firstCorrupt) {
-            firstCorrupt = -1;
+            acceptCorruption();
         }
     }
 

@@ -12,7 +12,10 @@ import io.pharos.store.internal.replica.LogBase;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,6 +262,31 @@ class ReplicaLogTest {
             slave.deleteQueuesBefore("T", deletedAt);
             assertThat(StoreRig.bodies(slave, "T", 0)).containsExactly("new");
             assertThat(slave.hasQueue("T", 1)).isFalse();
+        }
+    }
+
+    @Test
+    void corruptionIsRememberedAcrossRestartsUntilItIsTruncated() throws IOException {
+        StoreSettings settings = settings("replica");
+        long corrupt;
+        try (MessageStore store = StoreRig.open(settings)) {
+            send(store, 0, "first").join();
+            corrupt = send(store, 0, "x".repeat(500)).join().physicalOffset(0);
+            send(store, 0, "last").join();
+        }
+        try (FileChannel segment =
+                FileChannel.open(settings.commitLog().resolve("0".repeat(20)), StandardOpenOption.WRITE)) {
+            segment.write(ByteBuffer.wrap(new byte[] {'y'}), corrupt + 300);
+        }
+        Files.move(settings.root().resolve("consumequeue"), directory.resolve("lost"));
+
+        for (int start = 0; start < 3; start++) {
+            try (MessageStore store = unconfirmed(settings)) {
+                assertThat(store.log().firstCorrupt()).isEqualTo(start < 2 ? corrupt : -1);
+                if (start == 1) {
+                    store.log().truncate(corrupt);
+                }
+            }
         }
     }
 }

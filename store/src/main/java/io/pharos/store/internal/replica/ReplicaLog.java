@@ -32,11 +32,11 @@ public interface ReplicaLog {
     /** Offset of the last record, or of one shortly before it; negative if unknown. */
     long lastRecord();
 
-    /** Offset of the first corrupt range that this run's recovery replaced; negative for none, or once truncated. */
+    /** Offset of the first corrupt range that recovery replaced; negative for none, or once truncated or accepted. */
     long firstCorrupt();
 
     /** The replaced ranges are part of the group's log from now on, so {@link #firstCorrupt} forgets them. */
-    void acceptCorruption();
+    void acceptCorruption() throws IOException;
 
     /** Whether the previous run did not close the store. */
     boolean crashed();
