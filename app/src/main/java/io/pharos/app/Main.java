@@ -1,5 +1,7 @@
 package io.pharos.app;
 
+import io.pharos.app.internal.cluster.ElectCommand;
+
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.cli.Times;
@@ -89,7 +91,7 @@ public final class Main {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("standalone", () -> new StandaloneCommand(end));
         commands.put("nameserver", () -> new NameServerCommand(end));
-        commands.put("broker", () -> new CommandLine(new BrokerCommand(end)).addSubcommand(new CopyMetadataCommand()));
+        commands.put("broker", () -> new CommandLine(new BrokerCommand(end)).addSubcommand(new CopyMetadataCommand()).addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);
         commands.put("produce", ProduceCommand::new);
         commands.put("consume", ConsumeCommand::new);
@@ -115,7 +117,7 @@ public final class Main {
     private static boolean mayStartServer(String[] args) {
         return args.length > 0
                 && (SERVERS.contains(args[0]) || args[0].startsWith("@"))
-                && !(args.length > 1 && args[1].equals("copy-metadata"));
+                && !(args.length > 1 && Set.of("copy-metadata", "elect").contains(args[1]));
     }
 
     static int execute(CommandLine line, PrintWriter err, String... args) {

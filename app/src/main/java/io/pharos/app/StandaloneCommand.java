@@ -1,5 +1,9 @@
 package io.pharos.app;
 
+import io.pharos.server.config.ServerKeys;
+import java.util.Set;
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
@@ -63,6 +67,21 @@ final class StandaloneCommand implements Callable<Integer> {
                     "A setting that wins over the file; nameserver.KEY is for the name server only. May be repeated.")
     private Map<String, String> settings = new HashMap<>();
 
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "3 or 5 runs a cluster with automatic failover, each node in its own process; default 1.")
+    private int replicas = 1;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NUMBER",
+            description = "Runs only this node of --replicas, to restart one that has ended.")
+    private @Nullable Integer node;
+
+    @Option(names = NodeProcesses.SUPERVISED, hidden = true)
+    private boolean supervised;
+
     @Mixin
     private StandaloneConsole console = new StandaloneConsole();
 
@@ -74,6 +93,7 @@ final class StandaloneCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandLine line = VersionCommand.lineOf(spec);
         console.validate(line);
+        validateReplicas(line);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
         Path folder = (data == null ? Path.of("data", "standalone") : data)
                 .toAbsolutePath()
@@ -84,6 +104,9 @@ final class StandaloneCommand implements Callable<Integer> {
                 shared == null ? null : run.configure(NameServerCommand.SERVER, () -> configs.nameServer(shared));
         if (config == null) {
             return ServerRun.FAILED;
+        }
+        if (replicas > 1) {
+            return runReplicated(run, configs, requireNonNull(shared), config);
         }
         NameServer nameServer = run.start(NameServerCommand.SERVER, () -> NameServer.start(config, Clock.system()));
         if (nameServer == null) {
@@ -106,6 +129,36 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return code;
         });
+    }
+
+    private void validateReplicas(CommandLine line) {
+        if (!Set.of(1, 3, 5).contains(replicas)) {
+            throw new CommandLine.ParameterException(
+                    line, "--replicas must be 1, 3 or 5, because an election needs a majority of the nodes");
+        }
+        if (node != null && (replicas == 1 || node < 1 || node > replicas)) {
+            throw new CommandLine.ParameterException(
+                    line, "--node needs --replicas 3 or 5, and must be from 1 to that number");
+        }
+    }
+
+    private int runReplicated(ServerRun run, StandaloneConfig configs, BrokerConfig broker, NameServerConfig nameServer)
+            throws InterruptedException {
+        CommandLine line = VersionCommand.lineOf(spec);
+        NodeLayout layout = new NodeLayout(
+                replicas,
+                StandaloneConfig.localHost(nameServer),
+                nameServer.whole(ServerKeys.LISTEN_PORT),
+                broker.whole(ServerKeys.LISTEN_PORT),
+                configs.folder());
+        if (!layout.fits()) {
+            throw new CommandLine.ParameterException(
+                    line, "--replicas needs a fixed --port and --broker-port, with 10 ports for each node from there");
+        }
+        StandaloneCluster cluster = new StandaloneCluster(layout, run, line);
+        return node == null
+                ? cluster.runAll(nameServer, console)
+                : cluster.runNode(layout.configOf(node, configs, broker, nameServer), supervised ? end : null);
     }
 
     private Map<String, String> flags(Path folder) {

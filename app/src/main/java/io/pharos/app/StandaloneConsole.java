@@ -53,12 +53,9 @@ final class StandaloneConsole {
         if (disabled) {
             return Optional.empty();
         }
-        // The servers are in this process, so their certificate proves nothing.
-        boolean tlsOnly = String.valueOf(servers.get(ServerKeys.TLS_MODE)).equalsIgnoreCase("enforcing");
-        AdminConfig cluster = new AdminConfig(
-                List.of(nameServer), REQUEST_TIMEOUT, tlsOnly ? TlsClientConfig.trustingAnybody() : null, null);
+        AdminConfig cluster = connection(nameServer, servers);
         try {
-            Console bound = bindOrFallBack(cluster, address(nameServer, line), line);
+            Console bound = bindOrFallBack(cluster, address(cluster.nameServers().get(0), line), line);
             console = bound;
             new Thread(() -> serve(bound, line), "console-start").start();
             return Optional.of(bound.url());
@@ -66,6 +63,17 @@ final class StandaloneConsole {
             warn(line, failure);
             return Optional.empty();
         }
+    }
+
+    /** How this process reaches its own name servers, which are separated by semicolons. */
+    static AdminConfig connection(String nameServers, NameServerConfig servers) {
+        // This process has started the servers, so their certificate proves nothing.
+        boolean tlsOnly = String.valueOf(servers.get(ServerKeys.TLS_MODE)).equalsIgnoreCase("enforcing");
+        return new AdminConfig(
+                List.of(nameServers.split(";", -1)),
+                REQUEST_TIMEOUT,
+                tlsOnly ? TlsClientConfig.trustingAnybody() : null,
+                null);
     }
 
     void stop() {

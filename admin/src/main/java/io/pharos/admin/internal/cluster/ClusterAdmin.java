@@ -1,5 +1,8 @@
 package io.pharos.admin.internal.cluster;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.route.ClusterInfo;
@@ -17,7 +20,7 @@ public final class ClusterAdmin {
     }
 
     /** All servers, including those that did not respond. */
-    public record Overview(List<NameServerStatus> nameServers, List<BrokerStatus> brokers) {}
+    public record Overview(List<NameServerStatus> nameServers, List<BrokerStatus> brokers, ReplicaGroups replication) {}
 
     /** A name server and the number of its brokers, which is null if it did not respond. */
     public record NameServerStatus(String address, @Nullable Integer brokers) {}
@@ -54,8 +57,12 @@ public final class ClusterAdmin {
                     address, view == null ? null : view.brokers().size()));
         }
         List<BrokerStatus> statuses = new ArrayList<>();
+        Set<String> unresponsive = new HashSet<>();
         for (BrokerClient broker : brokers) {
             BrokerRef ref = broker.ref();
+            if (ref.master() != null && !stats.value().containsKey(broker)) {
+                unresponsive.add(ref.master());
+            }
             boolean fenced = fences.value().stream().anyMatch(fence -> fence.isOn(ref.name(), null));
             statuses.add(new BrokerStatus(
                     ref.cluster(),
@@ -65,7 +72,8 @@ public final class ClusterAdmin {
                     fenced,
                     stats.value().get(broker)));
         }
-        return new Partial<>(new Overview(nameServers, statuses), views.failures())
+        ReplicaGroups replication = ReplicaGroups.read(client, views.value().values(), unresponsive);
+        return new Partial<>(new Overview(nameServers, statuses, replication), views.failures())
                 .plus(stats.failures())
                 .plus(fences.failures());
     }

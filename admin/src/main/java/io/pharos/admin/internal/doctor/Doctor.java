@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.doctor;
 
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -71,6 +73,7 @@ public final class Doctor {
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
         examined.value().values().forEach(findings::addAll);
+        findings.addAll(ReplicationChecks.examine(ReplicaGroups.read(client, views.value().values(), Set.of())));
         examined.plus(fences.failures())
                 .plus(contents.failures())
                 .failures()
@@ -96,6 +99,10 @@ public final class Doctor {
         client.gather(broker.ref().slaves(), slave -> client.call(slave, new GetBrokerConfig()))
                 .failures()
                 .forEach(failure -> findings.add(unreachable(broker, failure.detail())));
+        if (master == null) {
+            // ReplicationChecks reports it.
+            return findings;
+        }
         try {
             disk(broker.name(), broker.runtime(), broker.config()).ifPresent(findings::add);
             stopWrite(broker, fences)

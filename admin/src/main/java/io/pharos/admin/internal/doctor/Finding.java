@@ -12,6 +12,10 @@ public record Finding(Check check, String subject, String problem, String remedy
         DUPLICATE_CLIENT_ID,
         MIXED_SUBSCRIPTIONS,
         STUCK_QUEUE,
+        NO_MASTER,
+        REPLICATION,
+        SYNC_STATE_SET,
+        CONTROLLER,
         NOT_CHECKED
     }
 }

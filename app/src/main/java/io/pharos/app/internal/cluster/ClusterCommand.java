@@ -1,5 +1,11 @@
 package io.pharos.app.internal.cluster;
 
+import java.util.List;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import java.util.Locale;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+
 import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
@@ -7,7 +13,7 @@ import io.pharos.app.internal.cli.Times;
 import picocli.CommandLine.Command;
 
 /** {@code pharos cluster}. */
-@Command(name = "cluster", description = "Shows the name servers and brokers.")
+@Command(name = "cluster", description = "Shows the name servers, brokers, replicas and controllers.")
 public final class ClusterCommand extends ClientCommand {
     @Override
     protected int run() {
@@ -52,5 +58,58 @@ public final class ClusterCommand extends ClientCommand {
         output().table(nameServers);
         output().line("");
         output().table(brokers);
+        printReplicas(overview.replication().groups());
+        printControllers(overview.replication().controllers());
+    }
+
+    private void printReplicas(List<ReplicaGroups.Group> groups) {
+        if (groups.isEmpty()) {
+            return;
+        }
+        Table summary = new Table("GROUP", "FAILOVER", "MASTER", "EPOCH", "SYNC-STATE-SET", "MIN-IN-SYNC");
+        Table replicas = new Table("GROUP", "REPLICA", "ROLE", "ADDRESS", "IN-SYNC", "LAG-BYTES", "PROBLEM");
+        for (ReplicaGroups.Group group : groups) {
+            String master = "NONE";
+            for (ReplicaGroups.Replica replica : group.replicas()) {
+                master = replica.role() == Topology.Role.MASTER ? Long.toString(replica.id()) : master;
+                replicas.row(
+                        group.name(),
+                        replica.id(),
+                        replica.up() ? replica.role().name().toLowerCase(Locale.ROOT) : "DOWN",
+                        replica.address(),
+                        replica.inSync(),
+                        replica.lagBytes(),
+                        replica.problem());
+            }
+            summary.row(
+                    group.name(),
+                    group.controllers().isEmpty() ? "manual" : "automatic",
+                    master,
+                    group.epoch(),
+                    group.syncStateSet(),
+                    group.minInSyncReplicas());
+        }
+        output().line("");
+        output().table(summary);
+        output().line("");
+        output().table(replicas);
+    }
+
+    private void printControllers(List<ControllerAdmin.Voter> voters) {
+        if (voters.isEmpty()) {
+            return;
+        }
+        Table table = new Table("CONTROLLER", "ROLE", "PROBLEM");
+        for (ControllerAdmin.Voter voter : voters) {
+            String role = switch (voter.role()) {
+                case LEADER -> "leader";
+                case FOLLOWER -> "follower";
+                case NO_LEADER -> "NO-LEADER";
+                case FAILED -> "FAILED";
+            };
+            table.row(voter.address(), role, voter.problem());
+        }
+        output().line("");
+        output().table(table);
     }
 }

@@ -21,7 +21,7 @@ public final class DoctorCommand extends ClientCommand {
             output().json(Map.of("findings", findings));
         } else if (findings.isEmpty()) {
             output().line(
-                            "No problems found in addresses, name servers, stop-writes, disks, client ids or subscriptions.");
+                            "No problems found in addresses, name servers, stop-writes, disks, replication, client ids or subscriptions.");
         } else {
             for (Finding finding : findings) {
                 output().line("[" + finding.check().name().toLowerCase(Locale.ROOT) + "] " + finding.subject() + ": "

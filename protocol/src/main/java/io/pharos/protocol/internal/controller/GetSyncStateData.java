@@ -1,5 +1,10 @@
 package io.pharos.protocol.internal.controller;
 
+import com.fasterxml.jackson.core.JsonParser;
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
@@ -67,6 +72,51 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
             json.writeEndObject();
             json.writeEndObject();
         });
+    }
+
+    /** Reads a response body, also that of Apache RocketMQ's controller. */
+    public static List<Group> decodeGroups(ByteBuffer body) {
+        List<Group> groups = new ArrayList<>();
+        return Json.read(WHAT, body, json -> {
+            Json.object(WHAT, json, (field, table) -> {
+                if (field.equals("replicasInfoTable")) {
+                    Json.object(WHAT, table, (name, group) -> groups.add(readGroup(name, group)));
+                } else {
+                    table.skipChildren();
+                }
+            });
+            return groups;
+        });
+    }
+
+    private static Group readGroup(String name, JsonParser json) throws IOException {
+        Map<String, Long> numbers = new HashMap<>();
+        List<Replica> replicas = new ArrayList<>();
+        Json.object(WHAT, json, (field, value) -> {
+            switch (field) {
+                case "masterBrokerId", "masterEpoch", "syncStateSetEpoch" ->
+                    numbers.put(field, Json.number(WHAT, value));
+                case "inSyncReplicas", "notInSyncReplicas" ->
+                    Json.list(WHAT, value, item -> replicas.add(readReplica(item, field.equals("inSyncReplicas"))));
+                default -> value.skipChildren();
+            }
+        });
+        return new Group(
+                name,
+                numbers.getOrDefault("masterBrokerId", 0L),
+                numbers.getOrDefault("masterEpoch", 0L),
+                numbers.getOrDefault("syncStateSetEpoch", 0L),
+                replicas);
+    }
+
+    private static Replica readReplica(JsonParser json, boolean inSync) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        Json.object(WHAT, json, (field, value) -> fields.put(field, Objects.requireNonNullElse(Json.text(value), "")));
+        return new Replica(
+                Json.parse(WHAT, fields.getOrDefault("brokerId", "")),
+                fields.getOrDefault("brokerAddress", ""),
+                inSync,
+                Boolean.parseBoolean(fields.get("alive")));
     }
 
     private static void writeReplicas(JsonGenerator json, String field, Group group, boolean inSync)

@@ -1,0 +1,165 @@
+package io.pharos.admin.internal.cluster;
+
+import java.util.List;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import io.pharos.protocol.frame.Command;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import java.util.stream.Stream;
+import io.pharos.protocol.internal.controller.GetControllerMetadata;
+import java.util.stream.Collectors;
+import java.util.Optional;
+import io.pharos.admin.internal.rpc.AdminClient;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.protocol.internal.controller.GetSyncStateData;
+
+/** Queries the controllers and moves the master role. */
+public final class ControllerAdmin {
+    private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration ROUTE_POLL = Duration.ofMillis(50);
+
+    private final AdminClient client;
+
+    public ControllerAdmin(AdminClient client) {
+        this.client = client;
+    }
+
+    /** What a controller does in its Raft group. */
+    public enum Role {
+        LEADER,
+        FOLLOWER,
+        /** It knows no leader. */
+        NO_LEADER,
+        /** It did not respond. */
+        FAILED
+    }
+
+    /** One controller. {@code problem} is null if it has none. */
+    public record Voter(String address, Role role, @Nullable String problem) {}
+
+    /** The outcome of an election. */
+    public record Elected(String broker, long masterId, String address, long epoch) {}
+
+    /** The addresses in a value of {@code controllerAddr}. */
+    public static List<String> addresses(String list) {
+        return Stream.of(list.split("[;,]", -1))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Queries each controller. */
+    public List<Voter> voters(Collection<String> addresses) {
+        return List.copyOf(client.map(addresses, this::voter).values());
+    }
+
+    private Voter voter(String address) {
+        try {
+            Command response = client.call(address, new GetControllerMetadata());
+            String leader = response.ext().get("controllerLeaderAddress");
+            Role follower = leader == null || leader.isEmpty() ? Role.NO_LEADER : Role.FOLLOWER;
+            Role role = Boolean.parseBoolean(response.ext().get("isLeader")) ? Role.LEADER : follower;
+            String remark = response.remark();
+            return new Voter(address, role, remark == null || remark.isBlank() ? null : remark);
+        } catch (AdminException failure) {
+            return new Voter(
+                    address, Role.FAILED, failure.getMessage().replace("from broker", "from controller"));
+        }
+    }
+
+    /** The leader's view of a group; empty if it does not know the group. */
+    Optional<GetSyncStateData.Group> group(String leader, String name) {
+        return client.read(leader, new GetSyncStateData(List.of(name)), GetSyncStateData::decodeGroups).stream()
+                .findFirst();
+    }
+
+    /** The controllers that a group's replicas are configured with. */
+    public List<String> controllersOf(String broker) {
+        BrokerRef ref = new Discovery(client).broker(broker).ref();
+        List<String> replicas = Stream.concat(ref.slaves().stream(), Stream.ofNullable(ref.master()))
+                .toList();
+        AdminException last = AdminException.rejected("broker " + broker + " has no registered replica");
+        for (String address : replicas) {
+            try {
+                String list = ReplicaGroups.process(client, ref.cluster(), ref.name(), address)
+                        .runtime()
+                        .stats()
+                        .values()
+                        .get(ReplicaGroups.CONTROLLER_ADDR);
+                if (list != null) {
+                    return addresses(list);
+                }
+                last = AdminException.rejected("broker " + broker + " does not run under a Pharos controller; set"
+                        + " enableControllerMode=true, or change brokerRole and brokerId by hand");
+                break;
+            } catch (AdminException failure) {
+                last = failure;
+            }
+        }
+        throw last;
+    }
+
+    /**
+     * Moves the master role.
+     *
+     * @param replica null for the best other member of the sync state set
+     * @param force also elects a replica that may lack acknowledged messages
+     */
+    public Elected elect(List<String> controllers, String broker, @Nullable Long replica, boolean force) {
+        List<Voter> voters = voters(controllers);
+        String leader = voters.stream()
+                .filter(voter -> voter.role() == Role.LEADER)
+                .map(Voter::address)
+                .findFirst()
+                .or(() -> namedLeader(voters))
+                .orElseThrow(() -> noLeader(voters));
+        ExtFields result = client.call(leader, new ElectMaster(broker, replica == null ? -1 : replica, force))
+                .ext();
+        return AdminClient.decode(
+                leader,
+                result,
+                fields -> new Elected(
+                        broker,
+                        Long.parseLong(String.valueOf(fields.get("masterBrokerId"))),
+                        String.valueOf(fields.get("masterAddress")),
+                        Long.parseLong(String.valueOf(fields.get("masterEpoch")))));
+    }
+
+    /** The leader need not be among the given controllers. */
+    private Optional<String> namedLeader(List<Voter> voters) {
+        return voters.stream()
+                .filter(voter -> voter.role() == Role.FOLLOWER)
+                .findFirst()
+                .map(voter ->
+                        client.call(voter.address(), new GetControllerMetadata()).ext().get("controllerLeaderAddress"));
+    }
+
+    private static AdminException noLeader(List<Voter> voters) {
+        return new AdminException(
+                AdminException.Kind.UNREACHABLE,
+                "no controller is the leader; start a majority of the name servers that run one. "
+                        + voters.stream()
+                                .map(voter -> requireNonNullElse(voter.problem(), voter.address() + " knows no leader"))
+                                .collect(Collectors.joining(". ")));
+    }
+
+    /** Waits briefly until a name server routes to the new master. Returns whether one does. */
+    public boolean awaitRoute(Elected elected) throws InterruptedException {
+        long start = client.clock().monotonicNanos();
+        while (new Discovery(client).views().value().values().stream()
+                .map(view -> view.brokers().get(elected.broker()))
+                .noneMatch(data -> data != null && elected.address().equals(data.addresses().get(0L)))) {
+            if (client.clock().monotonicNanos() - start > ROUTE_TIMEOUT.toNanos()) {
+                return false;
+            }
+            Thread.sleep(ROUTE_POLL.toMillis());
+        }
+        return true;
+    }
+}

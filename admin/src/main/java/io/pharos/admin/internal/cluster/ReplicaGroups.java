@@ -1,0 +1,227 @@
+package io.pharos.admin.internal.cluster;
+
+import java.util.List;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
+import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.pharos.admin.internal.rpc.AdminException;
+import java.util.stream.Stream;
+import io.pharos.protocol.route.BrokerData;
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.Collection;
+import io.pharos.protocol.route.ClusterInfo;
+import org.jspecify.annotations.Nullable;
+import java.util.Comparator;
+import io.pharos.admin.internal.rpc.AdminClient;
+import java.util.Map;
+import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The replicated broker groups of a cluster and their controllers. Single brokers are left out. A null value is unknown or
+ * does not apply.
+ */
+public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> controllers) {
+    static final String CONTROLLER_ADDR = "pharosControllerAddr";
+    private static final String LOG_END = "commitLogMaxOffset";
+    private static final String PROBLEM = "pharosReplicationProblem";
+
+    /**
+     * A master and its slaves.
+     *
+     * @param controllers empty with fixed roles
+     */
+    public record Group(
+            String cluster,
+            String name,
+            List<String> controllers,
+            @Nullable Long epoch,
+            @Nullable List<Long> syncStateSet,
+            @Nullable Long minInSyncReplicas,
+            List<Replica> replicas) {
+        public boolean hasMaster() {
+            return replicas.stream().anyMatch(replica -> replica.role() == Topology.Role.MASTER);
+        }
+    }
+
+    /**
+     * One broker process.
+     *
+     * @param id from the controller, or its {@code brokerId}
+     * @param up whether it responded
+     * @param lagBytes how far a slave's commit log is behind its master's
+     */
+    public record Replica(
+            long id,
+            Topology.Role role,
+            String address,
+            boolean up,
+            @Nullable Boolean inSync,
+            @Nullable Long lagBytes,
+            @Nullable String problem) {}
+
+    /** A registered process. Its values are empty if it did not respond. */
+    private record Report(long brokerId, String address, Map<String, String> values, @Nullable String failure) {
+        @Nullable
+        Long number(String key) {
+            String text = values.getOrDefault(key, "");
+            return text.matches("\\d{1,18}") ? Long.valueOf(text) : null;
+        }
+    }
+
+    /**
+     * Queries replicas and controllers.
+     *
+     * @param unresponsive addresses that the caller has already waited for in vain
+     */
+    public static ReplicaGroups read(AdminClient client, Collection<ClusterInfo> views, Set<String> unresponsive) {
+        Map<String, BrokerData> registered = new TreeMap<>();
+        views.forEach(view -> view.brokers()
+                .forEach((name, data) -> registered.merge(
+                        name, data, (first, other) -> first.addresses().containsKey(0L) ? first : other)));
+        Map<BrokerData, List<Report>> reports = client.map(
+                registered.values(),
+                data -> List.copyOf(client.map(data.addresses().keySet(), id -> report(client, data, id, unresponsive))
+                        .values()));
+        Set<String> addresses = new TreeSet<>();
+        reports.values().forEach(group -> addresses.addAll(controllersOf(group)));
+        ControllerAdmin admin = new ControllerAdmin(client);
+        List<ControllerAdmin.Voter> voters = admin.voters(addresses);
+        Map<BrokerData, Group> groups = client.map(reports.keySet(), data -> {
+            List<Report> members = requireNonNull(reports.get(data));
+            return describe(data, members, decided(admin, voters, controllersOf(members), data.brokerName()));
+        });
+        return new ReplicaGroups(
+                groups.values().stream().filter(ReplicaGroups::isReplicated).toList(), voters);
+    }
+
+    private static boolean isReplicated(Group group) {
+        return !group.controllers().isEmpty()
+                || group.replicas().stream()
+                        .anyMatch(replica ->
+                                replica.role() == Topology.Role.SLAVE || (replica.up() && replica.problem() != null));
+    }
+
+    static BrokerClient process(AdminClient client, String cluster, String name, String address) {
+        return new BrokerClient(client, new BrokerRef(cluster, name, address, List.of()));
+    }
+
+    private static Report report(AdminClient client, BrokerData data, long id, Set<String> unresponsive) {
+        String address = requireNonNull(data.addresses().get(id));
+        if (unresponsive.contains(address)) {
+            return new Report(id, address, Map.of(), "does not respond");
+        }
+        BrokerClient broker = process(client, data.cluster(), data.brokerName(), address);
+        try {
+            BrokerRuntime runtime = broker.runtime();
+            Map<String, String> values = new HashMap<>(runtime.stats().values());
+            // Apache RocketMQ names its controllers only in its configuration.
+            KeyValues config = runtime.supportsDrain() ? null : broker.config();
+            if (config != null && config.isTrue("enableControllerMode")) {
+                values.put(CONTROLLER_ADDR, config.values().getOrDefault("controllerAddr", ""));
+            }
+            return new Report(id, address, values, null);
+        } catch (AdminException failure) {
+            return new Report(id, address, Map.of(), failure.getMessage());
+        }
+    }
+
+    private static List<String> controllersOf(List<Report> reports) {
+        return ControllerAdmin.addresses(reports.stream()
+                .map(report -> report.values.getOrDefault(CONTROLLER_ADDR, ""))
+                .collect(Collectors.joining(";")));
+    }
+
+    /** Null without a leader that responds; the replicas' own reports are used then. */
+    private static GetSyncStateData.@Nullable Group decided(
+            ControllerAdmin admin, List<ControllerAdmin.Voter> voters, List<String> controllers, String name) {
+        try {
+            return voters.stream()
+                    .filter(voter ->
+                            voter.role() == ControllerAdmin.Role.LEADER && controllers.contains(voter.address()))
+                    .findFirst()
+                    .flatMap(leader -> admin.group(leader.address(), name))
+                    .orElse(null);
+        } catch (AdminException leadershipLost) {
+            return null;
+        }
+    }
+
+    private static Group describe(BrokerData data, List<Report> reports, GetSyncStateData.@Nullable Group decided) {
+        Report newest = reports.stream()
+                .max(Comparator.comparing((Report report) -> requireNonNullElse(report.number("pharosMasterEpoch"), -1L))
+                        .thenComparing(report -> report.brokerId == 0))
+                .orElseGet(() -> new Report(0, "", Map.of(), null));
+        List<Long> set = decided == null ? reportedSet(newest) : decidedSet(decided);
+        List<GetSyncStateData.Replica> known = decided == null ? List.of() : decided.replicas();
+        Long masterEnd = reports.stream()
+                .filter(report -> report.brokerId == 0)
+                .findFirst()
+                .map(master -> master.number(LOG_END))
+                .orElse(null);
+        List<Replica> replicas = new ArrayList<>();
+        for (Report report : reports) {
+            long id = idOf(report, known);
+            boolean master = decided == null ? report.brokerId == 0 : id == decided.masterId() && id > 0;
+            Long end = report.number(LOG_END);
+            replicas.add(new Replica(
+                    id,
+                    master ? Topology.Role.MASTER : Topology.Role.SLAVE,
+                    report.address,
+                    report.failure == null,
+                    set == null ? null : Boolean.valueOf(set.contains(id)),
+                    // The offsets are read at slightly different times, so a slave can appear to be ahead.
+                    master || end == null || masterEnd == null ? null : Long.valueOf(Math.max(0, masterEnd - end)),
+                    report.failure == null ? report.values.get(PROBLEM) : report.failure));
+        }
+        for (GetSyncStateData.Replica member : known) {
+            if (replicas.stream().noneMatch(replica -> replica.id == member.id())) {
+                String problem = member.alive() ? "not registered with the name servers" : "not running";
+                replicas.add(new Replica(
+                        member.id(), Topology.Role.SLAVE, member.address(), false, member.inSync(), null, problem));
+            }
+        }
+        replicas.sort(Comparator.comparingLong(Replica::id));
+        return new Group(
+                data.cluster(),
+                data.brokerName(),
+                controllersOf(reports),
+                decided == null ? newest.number("pharosMasterEpoch") : Long.valueOf(decided.masterEpoch()),
+                set,
+                newest.number("pharosMinInSyncReplicas"),
+                replicas);
+    }
+
+    /** A master registers as 0, whatever its id at the controller. */
+    private static long idOf(Report report, List<GetSyncStateData.Replica> known) {
+        Long own = report.number("pharosReplicaId");
+        return own != null
+                ? own
+                : known.stream()
+                        .filter(member -> member.address().equals(report.address))
+                        .mapToLong(GetSyncStateData.Replica::id)
+                        .max()
+                        .orElse(report.brokerId);
+    }
+
+    private static @Nullable List<Long> reportedSet(Report report) {
+        String ids = report.values.get("pharosSyncStateSet");
+        return ids == null
+                ? null
+                : Stream.of(ids.split(",", -1))
+                        .filter(id -> id.matches("\\d{1,18}"))
+                        .map(Long::valueOf)
+                        .toList();
+    }
+
+    private static List<Long> decidedSet(GetSyncStateData.Group decided) {
+        return decided.replicas().stream()
+                .filter(GetSyncStateData.Replica::inSync)
+                .map(GetSyncStateData.Replica::id)
+                .sorted()
+                .toList();
+    }
+}

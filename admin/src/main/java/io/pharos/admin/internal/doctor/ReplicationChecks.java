@@ -1,0 +1,107 @@
+package io.pharos.admin.internal.doctor;
+
+import java.util.List;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import java.util.ArrayList;
+import java.util.Optional;
+
+import io.pharos.admin.internal.doctor.Finding.Check;
+
+/** Finds faults in replicated groups and their controllers. */
+final class ReplicationChecks {
+    /** The default of {@code haMaxGapNotInSync}. */
+    private static final long MAX_LAG_BYTES = 256L << 20;
+
+    private ReplicationChecks() {}
+
+    static List<Finding> examine(ReplicaGroups cluster) {
+        List<Finding> findings = new ArrayList<>();
+        for (ControllerAdmin.Voter voter : cluster.controllers()) {
+            String problem = voter.problem();
+            if (problem != null) {
+                findings.add(new Finding(
+                        Check.CONTROLLER,
+                        voter.address(),
+                        problem,
+                        voter.role() == ControllerAdmin.Role.FAILED
+                                ? "start the name server that runs this controller; elections need a majority"
+                                : "see this name server's log; all need the same controllerDLegerPeers"));
+            }
+        }
+        for (ReplicaGroups.Group group : cluster.groups()) {
+            leader(group, cluster.controllers()).ifPresent(findings::add);
+            if (group.hasMaster()) {
+                syncStateSet(group).ifPresent(findings::add);
+            } else {
+                findings.add(noMaster(group));
+            }
+            group.replicas().forEach(replica -> replica(group, replica).ifPresent(findings::add));
+        }
+        return findings;
+    }
+
+    private static Optional<Finding> leader(ReplicaGroups.Group group, List<ControllerAdmin.Voter> voters) {
+        // A follower knows a leader, which controllerAddr need not list.
+        boolean hasLeader = voters.stream()
+                .filter(voter -> group.controllers().contains(voter.address()))
+                .anyMatch(voter ->
+                        voter.role() == ControllerAdmin.Role.LEADER || voter.role() == ControllerAdmin.Role.FOLLOWER);
+        return hasLeader || group.controllers().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Check.CONTROLLER,
+                        String.join(";", group.controllers()),
+                        "no controller is the leader, so a failed master is not replaced",
+                        "start a majority of the controllers; a new group needs all of them once"));
+    }
+
+    private static Finding noMaster(ReplicaGroups.Group group) {
+        return new Finding(
+                Check.NO_MASTER,
+                group.name(),
+                "has no master, so it accepts no messages",
+                group.controllers().isEmpty()
+                        ? "start the master, or restart a slave with brokerId=0 and a master's brokerRole"
+                        : "start the members of its sync state set; if they are lost, run 'pharos broker elect "
+                                + group.name() + " --replica ID --force', which can lose messages");
+    }
+
+    private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {
+        Long minimum = group.minInSyncReplicas();
+        long live = group.replicas().stream()
+                .filter(replica -> replica.up() && Boolean.TRUE.equals(replica.inSync()))
+                .count();
+        if (minimum == null || live > minimum) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                Check.SYNC_STATE_SET,
+                group.name(),
+                "running replicas in sync: " + live + ", minInSyncReplicas: " + minimum + "; "
+                        + (live < minimum ? "sends are rejected" : "sends stop if one more fails"),
+                "start the missing replicas, or add one with an empty store"));
+    }
+
+    private static Optional<Finding> replica(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+        String subject = group.name() + "/" + replica.id() + " at " + replica.address();
+        String problem = replica.problem();
+        Long lag = replica.lagBytes();
+        if (problem != null && (group.hasMaster() || !replica.up())) {
+            return Optional.of(new Finding(
+                    Check.REPLICATION,
+                    subject,
+                    problem,
+                    replica.up() || group.controllers().isEmpty()
+                            ? "see this broker's log, and check that the replicas can reach each other"
+                            : "start it; if it is gone for good, remove it with 'mqadmin cleanBrokerMetadata'"));
+        }
+        return lag == null || lag <= MAX_LAG_BYTES
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Check.REPLICATION,
+                        subject,
+                        "is " + (lag >> 20) + " MiB behind its master",
+                        "if the lag in 'pharos cluster' does not shrink, check the slave's log, disk and network"));
+    }
+}

@@ -1,0 +1,89 @@
+package io.pharos.app;
+
+import java.util.stream.IntStream;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.config.NameServerConfig;
+import java.util.function.IntFunction;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import io.pharos.server.config.ServerKeys;
+import java.util.Map;
+import io.pharos.server.config.Settings;
+
+/**
+ * The ports and directories of {@code pharos standalone --replicas}. Nodes count from 1.
+ *
+ * @param host at which the nodes reach each other
+ * @param nameServerPort of the first node
+ * @param brokerPort of the first node
+ */
+record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Path folder) {
+    private static final int STRIDE = 10;
+    private static final int CONTROLLER_OFFSET = 2;
+    private static final int MAX_PORT = 65_535;
+
+    /** Whether every node has valid, fixed ports. */
+    boolean fits() {
+        return Math.min(nameServerPort, brokerPort) > 0
+                && Math.max(nameServerPort, brokerPort) + STRIDE * nodes <= MAX_PORT;
+    }
+
+    Path folder(int node) {
+        return folder.resolve("node-" + node);
+    }
+
+    String nameServer(int node) {
+        return address(port(nameServerPort, node));
+    }
+
+    int brokerPort(int node) {
+        return port(brokerPort, node);
+    }
+
+    String nameServers() {
+        return all(this::nameServer);
+    }
+
+    /** The settings of one node: those of the whole cluster, with its own ports and directories. */
+    StandaloneConfig configOf(int node, StandaloneConfig cluster, BrokerConfig broker, NameServerConfig nameServer) {
+        String prefix = StandaloneConfig.NAME_SERVER_PREFIX;
+        Path store = folder(node).resolve("broker");
+        Map<String, String> flags = new HashMap<>(cluster.flags());
+        flags.put("listenPort", Integer.toString(brokerPort(node)));
+        flags.put("metricsPort", metricsPort(broker, node));
+        flags.put("storePathRootDir", store.toString());
+        flags.put("storePathCommitLog", store.resolve("commitlog").toString());
+        flags.put("enableControllerMode", "true");
+        flags.put("controllerAddr", all(this::controller));
+        flags.put(prefix + "listenPort", Integer.toString(port(nameServerPort, node)));
+        flags.put(prefix + "metricsPort", metricsPort(nameServer, node));
+        flags.put(prefix + "dataDir", folder(node).resolve("nameserver").toString());
+        flags.put(prefix + "enableControllerInNamesrv", "true");
+        flags.put(prefix + "controllerDLegerPeers", all(peer -> "n" + peer + "-" + controller(peer)));
+        flags.put(prefix + "controllerDLegerSelfId", "n" + node);
+        flags.put(prefix + "controllerRaftPortOffset", "1");
+        return new StandaloneConfig(cluster.file(), flags, folder(node));
+    }
+
+    private static String metricsPort(Settings server, int node) {
+        int first = server.whole(ServerKeys.METRICS_PORT);
+        return Integer.toString(first > 0 ? port(first, node) : first);
+    }
+
+    private String controller(int node) {
+        return address(port(nameServerPort, node) + CONTROLLER_OFFSET);
+    }
+
+    private String address(int port) {
+        return host + ":" + port;
+    }
+
+    private static int port(int first, int node) {
+        return first + STRIDE * (node - 1);
+    }
+
+    private String all(IntFunction<String> address) {
+        return IntStream.rangeClosed(1, nodes).mapToObj(address).collect(Collectors.joining(";"));
+    }
+}

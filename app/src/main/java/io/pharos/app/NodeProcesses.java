@@ -1,0 +1,180 @@
+package io.pharos.app;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import java.io.IOException;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.cluster.Topology;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import java.util.Set;
+import io.pharos.protocol.route.ClusterInfo;
+import java.nio.file.Files;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.base.Clock;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.management.ManagementFactory;
+
+/** Runs the nodes of {@code pharos standalone --replicas} as child processes. A node that ends is not restarted. */
+final class NodeProcesses {
+    /** Tells a node to stop when its standard input closes, so that it never outlives this process. */
+    static final String SUPERVISED = "--supervised";
+
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(200);
+    /** Ctrl-C reaches the nodes and this process at the same time; such an end is not reported. */
+    private static final long REPORT_DELAY_MILLIS = 300;
+
+    private final NodeLayout layout;
+    private final CommandLine line;
+    private final List<String> arguments;
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private volatile boolean stopping;
+
+    NodeProcesses(NodeLayout layout, CommandLine line) {
+        this.layout = layout;
+        this.line = line;
+        arguments = line.getParent().getParseResult().originalArgs();
+    }
+
+    /**
+     * Starts all nodes and waits until they are in sync.
+     *
+     * @return the broker port of the master; 0 if the cluster does not tell
+     * @throws IOException if a node has ended; the others are stopped then
+     */
+    int start(AdminConfig cluster) throws IOException {
+        try (AdminClient client = new AdminClient(cluster, Clock.system())) {
+            for (int node = 1; node <= layout.nodes(); node++) {
+                processes.add(launch(node));
+            }
+            return awaitInSync(client);
+        } catch (IOException failure) {
+            stop();
+            throw failure;
+        } catch (InterruptedException interrupted) {
+            stop();
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", interrupted);
+        }
+    }
+
+    private Process launch(int node) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.pharos.app.Main"));
+        command.addAll(arguments);
+        command.addAll(List.of("--node", Integer.toString(node), SUPERVISED));
+        Files.createDirectories(layout.folder(node));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log(node).toFile());
+        // The nodes would write to the same files there.
+        builder.environment().remove("PHAROS_LOG_DIR");
+        return builder.start();
+    }
+
+    private Path log(int node) {
+        return layout.folder(node).resolve("output.log");
+    }
+
+    private int awaitInSync(AdminClient client) throws IOException, InterruptedException {
+        long start = client.clock().monotonicNanos();
+        while (client.clock().monotonicNanos() - start < START_TIMEOUT.toNanos()) {
+            Thread.sleep(POLL.toMillis());
+            if (!haveBooted()) {
+                continue;
+            }
+            Partial<Map<String, ClusterInfo>> views = new Discovery(client).views();
+            if (views.value().isEmpty()) {
+                // The servers run, so they require credentials.
+                return 0;
+            }
+            for (ReplicaGroups.Group group :
+                    ReplicaGroups.read(client, views.value().values(), Set.of()).groups()) {
+                List<ReplicaGroups.Replica> healthy = group.replicas().stream()
+                        .filter(replica -> replica.problem() == null && Boolean.TRUE.equals(replica.inSync()))
+                        .toList();
+                for (ReplicaGroups.Replica replica : healthy) {
+                    if (healthy.size() >= layout.nodes() && replica.role() == Topology.Role.MASTER) {
+                        String address = replica.address();
+                        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+                    }
+                }
+            }
+        }
+        line.getErr().println("pharos: warning: the replicas are not in sync yet; run 'pharos doctor'");
+        return 0;
+    }
+
+    private boolean haveBooted() throws IOException {
+        boolean all = true;
+        for (int node = 1; node <= processes.size(); node++) {
+            boolean alive = processes.get(node - 1).isAlive();
+            String output = UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(log(node)))).toString();
+            if (!alive) {
+                String cause = output.lines()
+                        .filter(text -> text.startsWith("pharos: "))
+                        .reduce((first, second) -> second)
+                        .map(text -> text.substring("pharos: ".length()))
+                        .orElse("it has ended");
+                throw new IOException("node " + node + ": " + cause + "; its log is " + log(node));
+            }
+            all &= output.contains("The broker[");
+        }
+        return all;
+    }
+
+    /** Prints the nodes, and from now on reports each one that ends. */
+    void announce(int masterPort) {
+        for (int node = 1; node <= processes.size(); node++) {
+            int number = node;
+            Process process = processes.get(node - 1);
+            line.getOut()
+                    .println("node " + node + "        pid " + process.pid() + "  name server " + layout.nameServer(node)
+                            + "  broker " + layout.host() + ":" + layout.brokerPort(node)
+                            + (layout.brokerPort(node) == masterPort ? "  (master)" : ""));
+            var unused = process.onExit()
+                    .thenRunAsync(
+                            () -> reportEnd(number, process),
+                            CompletableFuture.delayedExecutor(REPORT_DELAY_MILLIS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void reportEnd(int node, Process process) {
+        if (!stopping) {
+            String again = arguments.stream().map(NodeProcesses::forShell).collect(Collectors.joining(" "));
+            line.getOut()
+                    .println("Node " + node + " (pid " + process.pid() + ") has ended with code " + process.exitValue()
+                            + ". Restart it in another terminal, in this directory:\n  pharos " + again + " --node "
+                            + node);
+        }
+    }
+
+    /** A value of {@code --set} may be a secret, but the user has typed it on this terminal. */
+    private static String forShell(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** Stops all nodes at once, so that no master waits for a successor. */
+    void stop() {
+        stopping = true;
+        processes.forEach(process -> process.toHandle().destroy());
+        CompletableFuture.allOf(processes.stream().map(Process::onExit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        processes.forEach(Process::destroyForcibly);
+    }
+}

@@ -1,0 +1,108 @@
+package io.pharos.app;
+
+import java.io.IOException;
+import io.pharos.broker.config.BrokerConfig;
+import org.jspecify.annotations.Nullable;
+import io.pharos.nameserver.config.NameServerConfig;
+import java.io.OutputStream;
+import io.pharos.base.Clock;
+import java.io.PrintWriter;
+import java.util.function.IntConsumer;
+import picocli.CommandLine;
+
+import io.pharos.broker.Broker;
+import io.pharos.nameserver.NameServer;
+
+/** {@code pharos standalone --replicas}: the process that starts the nodes and serves the console, and one node. */
+final class StandaloneCluster {
+    private final NodeLayout layout;
+    private final ServerRun run;
+    private final CommandLine line;
+
+    StandaloneCluster(NodeLayout layout, ServerRun run, CommandLine line) {
+        this.layout = layout;
+        this.run = run;
+        this.line = line;
+    }
+
+    int runAll(NameServerConfig servers, StandaloneConsole console) throws InterruptedException {
+        PrintWriter out = line.getOut();
+        NodeProcesses nodes = new NodeProcesses(layout, line);
+        out.println("Starting " + layout.nodes() + " nodes, each with a name server, a controller and a broker.");
+        Integer masterPort =
+                run.start("cluster", () -> nodes.start(StandaloneConsole.connection(layout.nameServers(), servers)));
+        if (masterPort == null) {
+            return ServerRun.FAILED;
+        }
+        out.println();
+        nodes.announce(masterPort);
+        console.start(layout.nameServers(), servers, line).ifPresent(url -> out.println("console       " + url));
+        out.println("data and logs " + layout.folder());
+        out.println();
+        out.println("Clients need all name servers. Try a failover in another terminal (in a checkout, use ./pharos):");
+        out.println("  export NAMESRV_ADDR='" + layout.nameServers() + "'");
+        out.println("  pharos produce Hello \"first light\"");
+        out.println("  kill -9 PID    # of the master");
+        out.println("  pharos cluster");
+        out.println("  pharos consume Hello --count 1");
+        out.println("Ctrl-C stops.");
+        return run.serve(() -> {
+            nodes.stop();
+            console.stop();
+            return 0;
+        });
+    }
+
+    /**
+     * Runs one node.
+     *
+     * @param end ends the process after its standard input has closed; null to ignore standard input
+     */
+    int runNode(StandaloneConfig configs, @Nullable IntConsumer end) throws InterruptedException {
+        BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(layout.nameServers()));
+        if (brokerConfig == null) {
+            return ServerRun.FAILED;
+        }
+        NameServerConfig config = run.configure(NameServerCommand.SERVER, () -> configs.nameServer(brokerConfig));
+        NameServer nameServer = config == null
+                ? null
+                : run.start(NameServerCommand.SERVER, () -> NameServer.start(config, Clock.system()));
+        if (nameServer == null) {
+            return ServerRun.FAILED;
+        }
+        Broker broker = run.start(BrokerCommand.SERVER, () -> Broker.start(brokerConfig, Clock.system()));
+        if (broker == null) {
+            nameServer.close();
+            return ServerRun.FAILED;
+        }
+        line.getOut().println(NameServerCommand.booted(nameServer));
+        line.getOut().println(BrokerCommand.booted(broker));
+        line.getOut().println("This node has pid " + ProcessHandle.current().pid() + ".");
+        if (end != null) {
+            Thread watcher = new Thread(
+                    () -> {
+                        awaitEndOfInput();
+                        end.accept(stop(broker, nameServer));
+                    },
+                    "parent-watch");
+            watcher.setDaemon(true);
+            watcher.start();
+        }
+        return run.serve(() -> stop(broker, nameServer));
+    }
+
+    private void awaitEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException failure) {
+            line.getErr().println("pharos: stopping, because standard input failed: " + failure.getMessage());
+        }
+    }
+
+    /** Synchronized, so that a second caller does not end the process while the first is still stopping it. */
+    private synchronized int stop(Broker broker, NameServer nameServer) {
+        int code = BrokerCommand.stop(broker, line);
+        nameServer.close();
+        return code;
+    }
+}
