@@ -1,5 +1,7 @@
 package io.pharos.client;
 
+import java.util.function.UnaryOperator;
+
 import io.pharos.base.Scheduler;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Children;
@@ -63,12 +65,21 @@ public final class SimulatedCluster implements Routes, Rpc {
         route("T", permissions);
     }
 
+    /** Gives topic T one queue on broker a, whose master is now at another address. */
+    public void failOver(String address) {
+        route("T", Map.of("a", 6), name -> address);
+    }
+
     public void route(String topic, Map<String, Integer> permissions) {
+        route(topic, permissions, name -> name);
+    }
+
+    private void route(String topic, Map<String, Integer> permissions, UnaryOperator<String> master) {
         Route route = Route.of(
                 topic,
                 new TopicRoute(
                         permissions.keySet().stream()
-                                .map(name -> new BrokerData("c", name, new TreeMap<>(Map.of(0L, name)), null, false))
+                                .map(name -> new BrokerData("c", name, new TreeMap<>(Map.of(0L, master.apply(name))), null, false))
                                 .toList(),
                         permissions.entrySet().stream()
                                 .map(entry -> new QueueData(entry.getKey(), 1, 1, entry.getValue(), 0))

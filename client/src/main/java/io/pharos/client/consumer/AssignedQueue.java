@@ -43,6 +43,12 @@ final class AssignedQueue {
     /** A pull, an offset lookup or the backoff after one is in progress. */
     boolean fetching;
 
+    /** Changes when the request in progress is abandoned. */
+    int fetchNumber;
+    /** The broker of the last pull or offset lookup. */
+    @Nullable
+    String fetchAddress;
+
     /** Why the last pull or offset lookup failed; null if it succeeded. */
     @Nullable
     PharosException fetchFailure;
@@ -63,6 +69,7 @@ final class AssignedQueue {
     /** Drops everything fetched, and resumes at an offset, or with {@link #UNKNOWN} at the stored one. */
     void seek(long offset) {
         epoch++;
+        fetchNumber++;
         fetched.clear();
         retries.clear();
         unacknowledged.clear();

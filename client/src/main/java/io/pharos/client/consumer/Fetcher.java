@@ -1,5 +1,6 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.PullMessage;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,21 @@ final class Fetcher {
     void seek(AssignedQueue queue, long offset) {
         queue.seek(offset);
         fetch(queue);
+    }
+
+    /** Abandons requests to a former master, which may be frozen or cut off, and asks the new one. */
+    void routeChanged(String topic, Route route) {
+        for (AssignedQueue queue : context.queues.values()) {
+            String master = route.master(queue.id.brokerName());
+            if (queue.fetching
+                    && queue.id.topic().equals(topic)
+                    && master != null
+                    && !master.equals(queue.fetchAddress)) {
+                queue.fetchNumber++;
+                queue.fetching = false;
+                fetch(queue);
+            }
+        }
     }
 
     private boolean isIdle(AssignedQueue queue) {
@@ -146,15 +162,16 @@ final class Fetcher {
     }
 
     private <T> void handle(AssignedQueue queue, String name, CompletableFuture<T> request, Consumer<T> onSuccess) {
-        int epoch = queue.epoch;
+        int number = queue.fetchNumber;
         queue.fetching = true;
+        queue.fetchAddress = context.route(queue.id.topic()).masterOrSlave(queue.id.brokerName());
         context.guard.when(
                 request,
-                value -> resume(queue, epoch, () -> {
+                value -> resume(queue, number, () -> {
                     queue.fetchFailure = null;
                     onSuccess.accept(value);
                 }),
-                failure -> resume(queue, epoch, () -> {
+                failure -> resume(queue, number, () -> {
                     queue.delayed = true;
                     queue.fetchFailure = failure;
                     context.failed(name, failure);
@@ -164,13 +181,13 @@ final class Fetcher {
     }
 
     private void backOff(AssignedQueue queue) {
-        int epoch = queue.epoch;
+        int number = queue.fetchNumber;
         queue.fetching = true;
-        context.guard.after(BACKOFF, () -> resume(queue, epoch, () -> {}));
+        context.guard.after(BACKOFF, () -> resume(queue, number, () -> {}));
     }
 
-    private void resume(AssignedQueue queue, int epoch, Runnable action) {
-        if (queue.epoch == epoch) {
+    private void resume(AssignedQueue queue, int number, Runnable action) {
+        if (queue.fetchNumber == number) {
             queue.fetching = false;
             action.run();
             fetch(queue);

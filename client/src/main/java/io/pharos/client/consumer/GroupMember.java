@@ -216,6 +216,7 @@ final class GroupMember {
     private void routeChanged(String topic, Route route) {
         context.routes.put(topic, route);
         offsets.routeChanged(topic, route);
+        fetcher.routeChanged(topic, route);
         sendHeartbeats();
         Rebalancer rebalancer = rebalancers.get(topic);
         if (rebalancer != null && !inbox.isClosed()) {

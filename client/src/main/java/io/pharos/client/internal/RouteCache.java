@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
 public final class RouteCache implements Routes, AutoCloseable {
     private static final long MIN_REFRESH_NANOS = Duration.ofMillis(500).toNanos();
 
+    private static final Duration PROBE_PERIOD = Duration.ofSeconds(1);
+
     private final Map<String, Watched> topics = new HashMap<>();
     private final List<String> nameServers;
     private final Clock clock;
     private final Guard guard;
     private final RemotingClient connections;
     private final RouteWatcher watcher;
+    private boolean probeScheduled;
 
     private static final class Watched {
         final List<Consumer<Route>> listeners = new ArrayList<>();
@@ -73,6 +76,7 @@ public final class RouteCache implements Routes, AutoCloseable {
             if (watched != null && now - watched.refreshedNanos >= MIN_REFRESH_NANOS) {
                 watched.refreshedNanos = now;
                 watcher.refresh(topic);
+                watcher.probe();
             }
         });
     }
@@ -150,6 +154,29 @@ public final class RouteCache implements Routes, AutoCloseable {
         Route route = update == null ? Route.MISSING : Route.of(topic, update);
         watched.route = route;
         watched.listeners.forEach(listener -> listener.accept(route));
+        if (hasSlaves(route)) {
+            scheduleProbe();
+        }
+    }
+
+    /** A name server can fail together with a master. It would then never push the new master. */
+    private void scheduleProbe() {
+        if (probeScheduled || nameServers.size() == 1) {
+            return;
+        }
+        probeScheduled = true;
+        guard.after(PROBE_PERIOD, () -> {
+            probeScheduled = false;
+            watcher.probe();
+            if (topics.values().stream().anyMatch(watched -> watched.route != null && hasSlaves(watched.route))) {
+                scheduleProbe();
+            }
+        });
+    }
+
+    private static boolean hasSlaves(Route route) {
+        return route.brokers().values().stream()
+                .anyMatch(broker -> !broker.addresses().tailMap(1L).isEmpty());
     }
 
     @Override

@@ -17,10 +17,13 @@ import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,6 +40,9 @@ final class TopicSender {
     /** A rejection may come from a stale route, so it is final only once there was time to refresh that. */
     private static final long ROUTE_REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** A master that hands its role over still responds. Sending again sooner would store duplicates. */
+    private static final Duration FORMER_MASTER_GRACE = Duration.ofMillis(300);
+
     private final String topic;
     private final String wireTopic;
     private final ClientContext context;
@@ -48,7 +54,7 @@ final class TopicSender {
     private final Lane unordered = new Lane();
     private final OrderedLanes ordered = new OrderedLanes();
     private final QueueSelector selector = new QueueSelector();
-    private final Set<Batch> inFlight = new HashSet<>();
+    private final Map<Batch, CompletableFuture<?>> inFlight = new HashMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
 
     private @Nullable Route route;
@@ -111,6 +117,15 @@ final class TopicSender {
         route = update;
         selector.update(update);
         ordered.update(update, context.clock().monotonicNanos());
+        inFlight.forEach((batch, response) -> {
+            String master = update.master(batch.queue.brokerName());
+            if (master != null && !master.equals(batch.broker.address)) {
+                guard.after(
+                        FORMER_MASTER_GRACE,
+                        () -> response.completeExceptionally(new UnavailableException(
+                                "the former master " + batch.broker.address + " did not respond", null)));
+            }
+        });
         dispatch();
     }
 
@@ -148,7 +163,6 @@ final class TopicSender {
                 queue,
                 broker,
                 context.clock().monotonicNanos());
-        inFlight.add(batch);
         lane.requests++;
         broker.started(batch.bytes);
         // Giving up early helps only if another broker can take the messages; otherwise it just creates duplicates.
@@ -156,11 +170,11 @@ final class TopicSender {
                 ? Collections.min(
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
-        guard.when(
-                rpc.callChecked(broker.address, batch.toRequest(settings), timeout)
-                        .thenApply(response -> SendMessage.Answer.from(response.ext())),
-                response -> acknowledged(batch, response),
-                failure -> failed(batch, failure));
+        CompletableFuture<SendMessage.Answer> request = rpc.callChecked(
+                        broker.address, batch.toRequest(settings), timeout)
+                .thenApply(response -> SendMessage.Answer.from(response.ext()));
+        inFlight.put(batch, request);
+        guard.when(request, response -> acknowledged(batch, response), failure -> failed(batch, failure));
     }
 
     /** The brokers that may store the batch. */
@@ -247,7 +261,7 @@ final class TopicSender {
                 settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : Routes.NEW_TOPIC_GRACE.toNanos());
         Predicate<PendingSend> overdue = send -> !send.finished && nowNanos - send.startNanos >= limit;
         List<PendingSend> expired = new ArrayList<>();
-        inFlight.forEach(batch -> batch.sends.stream().filter(overdue).forEach(expired::add));
+        inFlight.keySet().forEach(batch -> batch.sends.stream().filter(overdue).forEach(expired::add));
         unordered.remove(overdue, expired);
         ordered.all().forEach(lane -> lane.remove(overdue, expired));
         fail(expired, () -> problem != null ? problem : timedOut());

@@ -49,6 +49,7 @@ public final class RouteWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteWatcher.class);
 
     private static final int TOPICS_PER_REQUEST = 1_000;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Connector connector;
     private final WatcherSettings settings;
@@ -114,6 +115,21 @@ public final class RouteWatcher implements AutoCloseable {
     public synchronized void refresh(String topic) {
         if (session != null && session.polls) {
             session.add(topic);
+        }
+    }
+
+    /**
+     * Checks now that pushes can arrive: leaves a name server that does not respond within a second, and ends the wait
+     * for the next one. Does nothing with a single name server.
+     */
+    public synchronized void probe() {
+        if (closed || !started || settings.nameServers().size() == 1) {
+            return;
+        }
+        if (session == null) {
+            begin(servers.current(), false);
+        } else {
+            session.probe();
         }
     }
 
@@ -200,6 +216,7 @@ public final class RouteWatcher implements AutoCloseable {
         private Scheduler.@Nullable Cancellation timer;
         private boolean asked;
         private boolean watching;
+        private boolean probing;
         private int rounds;
 
         Session(String address, boolean polls) {
@@ -230,6 +247,24 @@ public final class RouteWatcher implements AutoCloseable {
             if (asked) {
                 forget(ByteBuffer.wrap(book.list(List.of(topic)).encode()));
             }
+        }
+
+        void probe() {
+            Connection over = connection;
+            if (over == null || !watching || probing) {
+                return;
+            }
+            probing = true;
+            CompletableFuture<Command> unused = over.call(
+                            settings.outgoing(WatchRoutes.of(new WatchList(Map.of()))), PROBE_TIMEOUT)
+                    .whenComplete((response, failure) -> locked(() -> {
+                        probing = false;
+                        if (response == null) {
+                            over.close();
+                            lostUnlessGone(String.valueOf(failure));
+                            RouteWatcher.this.probe();
+                        }
+                    }));
         }
 
         void lost(String why) {

@@ -97,6 +97,19 @@ class ConsumerSimulationTest {
     }
 
     @Test
+    void pullLeavesAFrozenMasterAtOnceAfterAFailover() {
+        cluster.brokers = call -> {
+            if (!(call.request() instanceof PullMessage) || call.broker().equals("successor")) {
+                call.respond(respond(call.request()));
+            }
+        };
+        assertThat(takeAfter(1_000)).isEmpty();
+        cluster.failOver("successor");
+
+        assertThat(takeAfter(0)).isPresent();
+    }
+
+    @Test
     void prefetchStopsWithinItsBudgetAndStillNoticesAReset() {
         cluster.advanceMillis(1000);
         assertThat(cluster.calls(PullMessage.class)).hasSizeBetween(5, 20);

@@ -79,6 +79,31 @@ class ProducerSimulationTest {
     }
 
     @Test
+    void sendLeavesAFrozenMasterSoonAfterAFailover() {
+        cluster.route(Map.of("a", 6));
+        CompletableFuture<SendReceipt> sent = send(PLAIN);
+        cluster.brokers = call -> call.respond(STORED);
+        cluster.failOver("successor");
+        cluster.advanceMillis(300);
+
+        assertThat(cluster.calls).extracting(Call::broker).containsExactly("a", "successor");
+        assertThat(brokerOf(sent)).isEqualTo("a");
+    }
+
+    @Test
+    void sendThatTheFormerMasterAcknowledgesIsNotRepeated() {
+        cluster.route(Map.of("a", 6));
+        CompletableFuture<SendReceipt> sent = send(PLAIN);
+        cluster.failOver("successor");
+        cluster.advanceMillis(200);
+        cluster.calls.get(0).respond(STORED);
+        cluster.advanceMillis(1_000);
+
+        assertThat(cluster.calls).hasSize(1);
+        assertThat(brokerOf(sent)).isEqualTo("a");
+    }
+
+    @Test
     void frozenBrokerCostsOneRequestTimeout() {
         cluster.route(Map.of("a", 6, "b", 6));
         cluster.brokers = call -> {
