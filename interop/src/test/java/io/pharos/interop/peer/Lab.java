@@ -100,8 +100,13 @@ public final class Lab implements AutoCloseable {
 
     /** Starts the {@code pharos} command. Its output goes to {@code output.log}. */
     public ChildJvm pharos(String... arguments) {
+        return pharos(List.of(), List.of(arguments));
+    }
+
+    /** The same after a prefix, such as one that enters a network namespace. */
+    public ChildJvm pharos(List<String> prefix, List<String> arguments) {
         ChildJvm child = ChildJvm.start(
-                new ChildJvm.Launch(home("pharos"), ownClasspath(), OUR_OPTIONS, MAIN, List.of(arguments)), true);
+                new ChildJvm.Launch(prefix, home("pharos"), ownClasspath(), OUR_OPTIONS, MAIN, arguments), true);
         return keep(child, child::close);
     }
 

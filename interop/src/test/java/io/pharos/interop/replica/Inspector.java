@@ -1,0 +1,145 @@
+package io.pharos.interop.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.base.Clock;
+import io.pharos.protocol.message.MessageRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+
+/** Reads the state of one broker group from outside. */
+final class Inspector implements AutoCloseable {
+    static final String GROUP = "broker-a";
+    static final String TOPIC = "orders";
+    static final int QUEUES = 4;
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    final AdminClient client;
+
+    /** A position in the topic. */
+    record Position(int queue, long offset) {}
+
+    Inspector(String nameServers) {
+        client = new AdminClient(
+                new AdminConfig(List.of(nameServers.split(";", -1)), Duration.ofSeconds(5), null, null),
+                Clock.system());
+    }
+
+    static ConditionFactory eventually(String what) {
+        return await(what).atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).ignoreExceptions();
+    }
+
+    BrokerClient broker(String address) {
+        return new BrokerClient(client, new BrokerRef("DefaultCluster", GROUP, address, List.of()));
+    }
+
+    ReplicaGroups state() {
+        return ReplicaGroups.read(client, new Discovery(client).views().value().values(), Set.of());
+    }
+
+    /** Waits until this many replicas are healthy, and returns the master's address. */
+    String awaitHealthy(int replicas) {
+        AtomicReference<String> master = new AtomicReference<>();
+        eventually("healthy replicas").untilAsserted(() -> {
+            List<ReplicaGroups.Replica> healthy = state().groups().get(0).replicas().stream()
+                    .filter(replica -> replica.problem() == null && !Boolean.FALSE.equals(replica.inSync()))
+                    .toList();
+            assertThat(healthy).hasSize(replicas);
+            master.set(healthy.stream()
+                    .filter(replica -> replica.role() == Topology.Role.MASTER)
+                    .findFirst()
+                    .orElseThrow()
+                    .address());
+        });
+        return master.get();
+    }
+
+    void createTopic(String topic) {
+        TopicAdmin topics = new TopicAdmin(client);
+        eventually("the topic")
+                .untilAsserted(() -> assertThat(topics.create(
+                                new Scope(null, List.of()),
+                                topic,
+                                new TopicChange(QUEUES, QUEUES, null, null, Map.of())))
+                        .allMatch(Outcome::ok));
+    }
+
+    /** The bodies of all messages of {@link #TOPIC} on one replica. */
+    Map<Position, String> messages(String address) {
+        BrokerClient broker = broker(address);
+        Map<Position, String> messages = new HashMap<>();
+        List<QueueRange> ranges = broker.ranges(TOPIC, QUEUES);
+        for (int queue = 0; queue < QUEUES; queue++) {
+            QueueCursor cursor =
+                    new QueueCursor(broker, TOPIC, queue, 0, ranges.get(queue).max());
+            while (cursor.hasNext()) {
+                for (MessageRecord record : cursor.next()) {
+                    messages.put(
+                            new Position(queue, record.queueOffset()),
+                            UTF_8.decode(record.body()).toString());
+                }
+            }
+        }
+        return messages;
+    }
+
+    /** Waits until the commit logs end at the same offset, and compares their bytes. */
+    void assertEqualLogs(List<Server> brokers) throws IOException {
+        long end = eventually("equal log ends")
+                .until(
+                        () -> brokers.stream()
+                                .map(server ->
+                                        broker(server.address).runtime().stats().number("commitLogMaxOffset"))
+                                .distinct()
+                                .toList(),
+                        ends -> ends.size() == 1)
+                .get(0);
+        Path first = brokers.get(0).directory.resolve("commitlog");
+        try (Stream<Path> files = Files.list(first)) {
+            List<Path> segments = files.map(Path::getFileName)
+                    .filter(name -> name.toString().matches("\\d{20}"))
+                    .toList();
+            assertThat(segments).isNotEmpty();
+            for (Path segment : segments) {
+                long used = end - Long.parseLong(segment.toString());
+                for (Server other : used > 0 ? brokers : List.<Server>of()) {
+                    long difference = Files.mismatch(
+                            first.resolve(segment),
+                            other.directory.resolve("commitlog").resolve(segment));
+                    assertThat(difference < 0 || difference >= used)
+                            .as("segment %s of %s differs at byte %d", segment, other.address, difference)
+                            .isTrue();
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

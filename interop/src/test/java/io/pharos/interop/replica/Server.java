@@ -1,0 +1,49 @@
+package io.pharos.interop.replica;
+
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A Pharos name server or broker that keeps its address and directory over restarts. */
+final class Server {
+    final String address;
+    final Path directory;
+    private final Supplier<ChildJvm> launcher;
+    private ChildJvm process;
+
+    Server(Lab lab, List<String> prefix, String command, String address, Path directory, List<String> settings) {
+        this.address = address;
+        this.directory = directory;
+        List<String> arguments = new ArrayList<>(
+                List.of(command, "--listen", address, "--data", directory.toString(), "--set", "metricsPort=-1"));
+        settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
+        launcher = () -> lab.pharos(prefix, arguments);
+        process = launcher.get();
+    }
+
+    ChildJvm process() {
+        return process;
+    }
+
+    void restart() {
+        process.close();
+        process = launcher.get();
+    }
+
+    /** Kills the process and deletes its directory. */
+    void destroy() throws IOException {
+        process.close();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

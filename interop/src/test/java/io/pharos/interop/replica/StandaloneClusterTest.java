@@ -1,0 +1,192 @@
+package io.pharos.interop.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
+import io.pharos.interop.peer.Release;
+import io.pharos.interop.peer.Workload;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pharos standalone --replicas 3}, operated with the commands of Pharos and of Apache RocketMQ. */
+class StandaloneClusterTest {
+    private static final int PORTS = 64;
+
+    @TempDir
+    private Path folder;
+
+    private final Lab lab = new Lab(StandaloneClusterTest.class);
+    private final List<ProcessHandle> nodes = new ArrayList<>();
+    private ServerSocket marker;
+    private int base;
+    private String nameServers;
+
+    /** The nodes need more adjacent ports than {@code TestPorts} gives, so they use a range below its own. */
+    @BeforeEach
+    void reservePorts() throws IOException {
+        await().ignoreExceptions().until(() -> {
+            base = 2_000 + PORTS * ThreadLocalRandom.current().nextInt(100);
+            for (int port = base; port < base + PORTS; port++) {
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            }
+            return true;
+        });
+        marker = new ServerSocket(base + PORTS - 1, 1, InetAddress.getLoopbackAddress());
+        nameServers = address(0) + ";" + address(10) + ";" + address(20);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.forEach(ProcessHandle::destroyForcibly);
+        lab.close();
+        marker.close();
+    }
+
+    private String address(int offset) {
+        return "127.0.0.1:" + (base + offset);
+    }
+
+    private int nodeOf(String broker) {
+        return List.of(address(34), address(44), address(54)).indexOf(broker) + 1;
+    }
+
+    private ChildJvm standalone(String... more) {
+        List<String> arguments = new ArrayList<>(List.of("standalone", "--replicas", "3", "--data", folder.toString()));
+        arguments.addAll(List.of("--port", Integer.toString(base), "--broker-port", Integer.toString(base + 34)));
+        for (String setting : List.of(
+                "metricsPort=0",
+                "nameserver.metricsPort=0",
+                "mappedFileSizeCommitLog=16777216",
+                "leaveRelaySeconds=8",
+                "messageDelayLevel=1s 1s 1s 1s 1s 1s 1s",
+                // A loaded machine must not cause a failover of its own.
+                "controllerHeartBeatTimeoutMills=20000",
+                "haMaxTimeSlaveNotCatchup=5000",
+                "slaveTimeout=20000")) {
+            arguments.addAll(List.of("--set", setting));
+        }
+        arguments.addAll(List.of(more));
+        return lab.pharos(List.of(), arguments);
+    }
+
+    private static String output(ChildJvm child) throws IOException {
+        return (Files.readString(child.folder().resolve("output.log"))
+                        + Files.readString(child.folder().resolve("errors.log")))
+                .replaceAll(" +", " ");
+    }
+
+    private String run(String command) throws IOException {
+        ChildJvm child = lab.pharos((command + " -n " + nameServers).split(" ", -1));
+        Inspector.eventually(command).until(() -> !child.isAlive());
+        return output(child);
+    }
+
+    @Test
+    void masterRoleMovesWithoutAFailedSendAndFaultsAreShown() throws Exception {
+        ChildJvm cluster = standalone();
+        Inspector.eventually("the greeting")
+                .until(() -> !cluster.isAlive() || output(cluster).contains("Ctrl-C"));
+        assertThat(output(cluster)).contains("(master)", "console http://127.0.0.1:", nameServers);
+        Pattern.compile("node \\d pid (\\d+)")
+                .matcher(output(cluster))
+                .results()
+                .forEach(found -> nodes.add(
+                        ProcessHandle.of(Long.parseLong(found.group(1))).orElseThrow()));
+        assertThat(nodes).hasSize(3);
+
+        try (Inspector inspector = new Inspector(nameServers)) {
+            assertThat(run("doctor")).startsWith("No problems");
+            inspector.createTopic(Inspector.TOPIC);
+            inspector.createTopic("apache");
+            int stopped = handOverUnderLoad(inspector);
+            Inspector.eventually("the restart hint")
+                    .untilAsserted(() -> assertThat(output(cluster))
+                            .contains(
+                                    "Node " + stopped + " (pid",
+                                    "pharos standalone --replicas 3",
+                                    "--node " + stopped));
+
+            String master = inspector.awaitHealthy(2);
+            assertThat(run("cluster")).contains("broker-a automatic", "master " + master + " yes", "DOWN", "FAILED");
+            assertThat(run("doctor")).contains("[controller]", "not running", "sends stop if one more fails");
+            ChildJvm restarted = standalone("--node", Integer.toString(stopped));
+            inspector.awaitHealthy(3);
+            restarted.kill();
+            nodes.get(nodeOf(master) - 1).destroyForcibly();
+            Inspector.eventually("the findings")
+                    .untilAsserted(() ->
+                            assertThat(run("doctor")).contains("[no_master] broker-a", "no controller is the leader"));
+            assertThat(run("cluster")).contains("automatic NONE", "NO-LEADER");
+            assertThat(run("broker elect broker-a")).contains("start a majority");
+        }
+        cluster.terminate();
+        assertThat(nodes).noneMatch(ProcessHandle::isAlive);
+    }
+
+    /** Returns the node that was stopped. */
+    private int handOverUnderLoad(Inspector inspector) throws Exception {
+        MqAdmin mqAdmin = lab.mqAdmin();
+        Workload apache = lab.workload(Release.V5_5_0, nameServers, "apache", 2_000);
+        try (History ours = new History(nameServers, List.of(History.Kind.PLAIN, History.Kind.ORDERED))) {
+            ours.setFaulty(true);
+            Inspector.eventually("Apache's sends").until(() -> apache.counts().acknowledged() > 100);
+            String first = inspector.awaitHealthy(3);
+            assertThat(run("broker elect broker-a --replica 9")).contains("there is no replica 9");
+            String elected = run("broker elect broker-a");
+            String second = inspector.awaitHealthy(3);
+            assertThat(second).isNotEqualTo(first);
+            assertThat(elected).contains(" at " + second + " is the master of broker-a");
+
+            electWithMqAdmin(mqAdmin, inspector, first);
+            ProcessHandle master = nodes.get(nodeOf(first) - 1);
+            master.destroy();
+            Inspector.eventually("the master's end").until(() -> !master.isAlive());
+            int before = apache.counts().acknowledged();
+            Inspector.eventually("Apache's sends").until(() -> apache.counts().acknowledged() > before + 100);
+            apache.halt();
+            ours.halt();
+
+            assertThat(apache.counts().failed()).isZero();
+            assertThat(ours.failures()).isEmpty();
+            Inspector.eventually("Apache's consumers")
+                    .until(() -> apache.counts().missing() == 0);
+            ours.awaitAllConsumed();
+            ours.check(inspector.messages(inspector.awaitHealthy(2)));
+            return nodeOf(first);
+        }
+    }
+
+    private void electWithMqAdmin(MqAdmin mqAdmin, Inspector inspector, String target) {
+        String controller = address(2);
+        assertThat(mqAdmin.run(nameServers, "getControllerMetaData", "-a", controller)
+                        .out())
+                .contains("#ControllerLeaderAddress\t127.0.0.1:", "n3:" + address(22));
+        long id = inspector.state().groups().get(0).replicas().stream()
+                .filter(replica -> replica.address().equals(target))
+                .findFirst()
+                .orElseThrow()
+                .id();
+        MqAdmin.Outcome election = mqAdmin.run(
+                nameServers, "electMaster", "-a", controller, "-c", "DefaultCluster", "-bn", "broker-a", "-b", "" + id);
+        assertThat(election.out()).as(election.err()).contains("#BrokerMasterAddr\t" + target);
+        assertThat(mqAdmin.run(nameServers, "getSyncStateSet", "-a", controller, "-b", "broker-a")
+                        .out())
+                .contains("#MasterAddr\t" + target, "#SyncStateSetNums\t3");
+        Inspector.eventually("the elected master")
+                .until(() -> inspector.awaitHealthy(3).equals(target));
+    }
+}
