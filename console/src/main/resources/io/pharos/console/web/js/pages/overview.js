@@ -23,6 +23,10 @@ const checkNames = () => ({
     duplicate_client_id: t("Duplicate client ID"),
     mixed_subscriptions: t("Mixed subscriptions"),
     stuck_queue: t("Stuck queue"),
+    no_master: t("No master"),
+    replication: t("Replication"),
+    sync_state_set: t("Sync state set"),
+    controller: t("Controller"),
     not_checked: t("Not checked"),
 });
 
