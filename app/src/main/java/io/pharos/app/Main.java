@@ -1,13 +1,12 @@
 package io.pharos.app;
 
-import io.pharos.app.internal.cluster.ElectCommand;
-
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.cli.Times;
 import io.pharos.app.internal.cluster.ClusterCommand;
 import io.pharos.app.internal.cluster.ConfigCommand;
 import io.pharos.app.internal.cluster.DoctorCommand;
+import io.pharos.app.internal.cluster.ElectCommand;
 import io.pharos.app.internal.cluster.FenceCommand;
 import io.pharos.app.internal.cluster.KvCommand;
 import io.pharos.app.internal.drain.CopyMetadataCommand;
@@ -91,7 +90,11 @@ public final class Main {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("standalone", () -> new StandaloneCommand(end));
         commands.put("nameserver", () -> new NameServerCommand(end));
-        commands.put("broker", () -> new CommandLine(new BrokerCommand(end)).addSubcommand(new CopyMetadataCommand()).addSubcommand(new ElectCommand()));
+        commands.put(
+                "broker",
+                () -> new CommandLine(new BrokerCommand(end))
+                        .addSubcommand(new CopyMetadataCommand())
+                        .addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);
         commands.put("produce", ProduceCommand::new);
         commands.put("consume", ConsumeCommand::new);

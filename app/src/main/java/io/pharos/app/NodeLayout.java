@@ -1,15 +1,15 @@
 package io.pharos.app;
 
-import java.util.stream.IntStream;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.config.NameServerConfig;
-import java.util.function.IntFunction;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.HashMap;
 import io.pharos.server.config.ServerKeys;
-import java.util.Map;
 import io.pharos.server.config.Settings;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The ports and directories of {@code pharos standalone --replicas}. Nodes count from 1.

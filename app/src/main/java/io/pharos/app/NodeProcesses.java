@@ -1,30 +1,30 @@
 package io.pharos.app;
 
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import io.pharos.admin.internal.rpc.AdminConfig;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.io.IOException;
-import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.admin.internal.cluster.Topology;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import picocli.CommandLine;
-import java.util.Set;
-import io.pharos.protocol.route.ClusterInfo;
-import java.nio.file.Files;
-import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.base.Clock;
-import java.nio.ByteBuffer;
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.base.Clock;
+import io.pharos.protocol.route.ClusterInfo;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
 
 /** Runs the nodes of {@code pharos standalone --replicas} as child processes. A node that ends is not restarted. */
 final class NodeProcesses {
@@ -79,8 +79,9 @@ final class NodeProcesses {
         command.addAll(arguments);
         command.addAll(List.of("--node", Integer.toString(node), SUPERVISED));
         Files.createDirectories(layout.folder(node));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log(node).toFile());
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log(node).toFile());
         // The nodes would write to the same files there.
         builder.environment().remove("PHAROS_LOG_DIR");
         return builder.start();
@@ -123,7 +124,8 @@ final class NodeProcesses {
         boolean all = true;
         for (int node = 1; node <= processes.size(); node++) {
             boolean alive = processes.get(node - 1).isAlive();
-            String output = UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(log(node)))).toString();
+            String output =
+                    UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(log(node)))).toString();
             if (!alive) {
                 String cause = output.lines()
                         .filter(text -> text.startsWith("pharos: "))
@@ -143,9 +145,10 @@ final class NodeProcesses {
             int number = node;
             Process process = processes.get(node - 1);
             line.getOut()
-                    .println("node " + node + "        pid " + process.pid() + "  name server " + layout.nameServer(node)
-                            + "  broker " + layout.host() + ":" + layout.brokerPort(node)
-                            + (layout.brokerPort(node) == masterPort ? "  (master)" : ""));
+                    .println(
+                            "node " + node + "        pid " + process.pid() + "  name server " + layout.nameServer(node)
+                                    + "  broker " + layout.host() + ":" + layout.brokerPort(node)
+                                    + (layout.brokerPort(node) == masterPort ? "  (master)" : ""));
             var unused = process.onExit()
                     .thenRunAsync(
                             () -> reportEnd(number, process),

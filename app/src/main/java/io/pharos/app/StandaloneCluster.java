@@ -1,17 +1,16 @@
 package io.pharos.app;
 
-import java.io.IOException;
-import io.pharos.broker.config.BrokerConfig;
-import org.jspecify.annotations.Nullable;
-import io.pharos.nameserver.config.NameServerConfig;
-import java.io.OutputStream;
 import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-
-import io.pharos.broker.Broker;
-import io.pharos.nameserver.NameServer;
 
 /** {@code pharos standalone --replicas}: the process that starts the nodes and serves the console, and one node. */
 final class StandaloneCluster {

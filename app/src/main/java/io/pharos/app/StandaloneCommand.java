@@ -1,7 +1,5 @@
 package io.pharos.app;
 
-import io.pharos.server.config.ServerKeys;
-import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.base.Clock;
@@ -9,11 +7,13 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.server.config.ServerKeys;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;

@@ -55,7 +55,8 @@ final class StandaloneConsole {
         }
         AdminConfig cluster = connection(nameServer, servers);
         try {
-            Console bound = bindOrFallBack(cluster, address(cluster.nameServers().get(0), line), line);
+            Console bound =
+                    bindOrFallBack(cluster, address(cluster.nameServers().get(0), line), line);
             console = bound;
             new Thread(() -> serve(bound, line), "console-start").start();
             return Optional.of(bound.url());

@@ -1,7 +1,5 @@
 package io.pharos.client;
 
-import java.util.function.UnaryOperator;
-
 import io.pharos.base.Scheduler;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Children;
@@ -28,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Routes, brokers and time under a test's control. Single-threaded. */
 public final class SimulatedCluster implements Routes, Rpc {
@@ -79,7 +78,8 @@ public final class SimulatedCluster implements Routes, Rpc {
                 topic,
                 new TopicRoute(
                         permissions.keySet().stream()
-                                .map(name -> new BrokerData("c", name, new TreeMap<>(Map.of(0L, master.apply(name))), null, false))
+                                .map(name -> new BrokerData(
+                                        "c", name, new TreeMap<>(Map.of(0L, master.apply(name))), null, false))
                                 .toList(),
                         permissions.entrySet().stream()
                                 .map(entry -> new QueueData(entry.getKey(), 1, 1, entry.getValue(), 0))

@@ -1,14 +1,13 @@
 package io.pharos.admin.internal.cluster;
 
-import java.util.HashSet;
-import java.util.Set;
-
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the servers of a cluster. */

@@ -1,21 +1,21 @@
 package io.pharos.admin.internal.cluster;
 
-import java.util.List;
-import java.util.Collection;
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import io.pharos.protocol.frame.Command;
-import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.internal.controller.ElectMaster;
-import java.util.stream.Stream;
-import io.pharos.protocol.internal.controller.GetControllerMetadata;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import io.pharos.admin.internal.rpc.AdminClient;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Queries the controllers and moves the master role. */
 public final class ControllerAdmin {
@@ -68,8 +68,7 @@ public final class ControllerAdmin {
             String remark = response.remark();
             return new Voter(address, role, remark == null || remark.isBlank() ? null : remark);
         } catch (AdminException failure) {
-            return new Voter(
-                    address, Role.FAILED, failure.getMessage().replace("from broker", "from controller"));
+            return new Voter(address, Role.FAILED, failure.getMessage().replace("from broker", "from controller"));
         }
     }
 
@@ -136,8 +135,9 @@ public final class ControllerAdmin {
         return voters.stream()
                 .filter(voter -> voter.role() == Role.FOLLOWER)
                 .findFirst()
-                .map(voter ->
-                        client.call(voter.address(), new GetControllerMetadata()).ext().get("controllerLeaderAddress"));
+                .map(voter -> client.call(voter.address(), new GetControllerMetadata())
+                        .ext()
+                        .get("controllerLeaderAddress"));
     }
 
     private static AdminException noLeader(List<Voter> voters) {
@@ -152,9 +152,11 @@ public final class ControllerAdmin {
     /** Waits briefly until a name server routes to the new master. Returns whether one does. */
     public boolean awaitRoute(Elected elected) throws InterruptedException {
         long start = client.clock().monotonicNanos();
-        while (new Discovery(client).views().value().values().stream()
-                .map(view -> view.brokers().get(elected.broker()))
-                .noneMatch(data -> data != null && elected.address().equals(data.addresses().get(0L)))) {
+        while (new Discovery(client)
+                .views().value().values().stream()
+                        .map(view -> view.brokers().get(elected.broker()))
+                        .noneMatch(data -> data != null
+                                && elected.address().equals(data.addresses().get(0L)))) {
             if (client.clock().monotonicNanos() - start > ROUTE_TIMEOUT.toNanos()) {
                 return false;
             }

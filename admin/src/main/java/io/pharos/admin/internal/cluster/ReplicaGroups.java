@@ -1,24 +1,25 @@
 package io.pharos.admin.internal.cluster;
 
-import java.util.List;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
-import java.util.HashMap;
+import io.pharos.protocol.route.BrokerData;
+import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.pharos.admin.internal.rpc.AdminException;
-import java.util.stream.Stream;
-import io.pharos.protocol.route.BrokerData;
 import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.Collection;
-import io.pharos.protocol.route.ClusterInfo;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.util.Comparator;
-import io.pharos.admin.internal.rpc.AdminClient;
-import java.util.Map;
-import static java.util.Objects.requireNonNullElse;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The replicated broker groups of a cluster and their controllers. Single brokers are left out. A null value is unknown or
@@ -64,7 +65,11 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             @Nullable String problem) {}
 
     /** A registered process. Its values are empty if it did not respond. */
-    private record Report(long brokerId, String address, Map<String, String> values, @Nullable String failure) {
+    private record Report(
+            long brokerId,
+            String address,
+            Map<String, String> values,
+            @Nullable String failure) {
         @Nullable
         Long number(String key) {
             String text = values.getOrDefault(key, "");
@@ -152,7 +157,8 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
 
     private static Group describe(BrokerData data, List<Report> reports, GetSyncStateData.@Nullable Group decided) {
         Report newest = reports.stream()
-                .max(Comparator.comparing((Report report) -> requireNonNullElse(report.number("pharosMasterEpoch"), -1L))
+                .max(Comparator.comparing(
+                                (Report report) -> requireNonNullElse(report.number("pharosMasterEpoch"), -1L))
                         .thenComparing(report -> report.brokerId == 0))
                 .orElseGet(() -> new Report(0, "", Map.of(), null));
         List<Long> set = decided == null ? reportedSet(newest) : decidedSet(decided);

@@ -1,7 +1,5 @@
 package io.pharos.admin.internal.doctor;
 
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -11,6 +9,7 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -73,7 +72,8 @@ public final class Doctor {
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
         examined.value().values().forEach(findings::addAll);
-        findings.addAll(ReplicationChecks.examine(ReplicaGroups.read(client, views.value().values(), Set.of())));
+        findings.addAll(ReplicationChecks.examine(
+                ReplicaGroups.read(client, views.value().values(), Set.of())));
         examined.plus(fences.failures())
                 .plus(contents.failures())
                 .failures()

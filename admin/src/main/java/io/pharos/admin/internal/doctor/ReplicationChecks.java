@@ -1,12 +1,11 @@
 package io.pharos.admin.internal.doctor;
 
-import java.util.List;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
-import java.util.ArrayList;
-import java.util.Optional;
-
 import io.pharos.admin.internal.doctor.Finding.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Finds faults in replicated groups and their controllers. */
 final class ReplicationChecks {

@@ -1,15 +1,14 @@
 package io.pharos.app.internal.cluster;
 
-import java.util.List;
-import io.pharos.admin.internal.cluster.ControllerAdmin;
-import java.util.Locale;
-import io.pharos.admin.internal.cluster.Topology;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
-
 import io.pharos.admin.internal.cluster.ClusterAdmin;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.cli.Times;
+import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 
 /** {@code pharos cluster}. */

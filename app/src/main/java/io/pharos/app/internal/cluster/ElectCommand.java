@@ -1,16 +1,15 @@
 package io.pharos.app.internal.cluster;
 
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.protocol.route.Names;
 import java.io.IOException;
 import java.util.List;
-import io.pharos.admin.internal.cluster.ControllerAdmin;
-import picocli.CommandLine.Parameters;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
-import io.pharos.protocol.route.Names;
-import picocli.CommandLine.Option;
-import io.pharos.app.internal.cli.DestructiveCommand;
-
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code pharos broker elect}. */
 @Command(

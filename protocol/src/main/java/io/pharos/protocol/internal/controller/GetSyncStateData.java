@@ -1,11 +1,7 @@
 package io.pharos.protocol.internal.controller;
 
-import com.fasterxml.jackson.core.JsonParser;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
-
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
@@ -13,7 +9,10 @@ import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * CONTROLLER_GET_SYNC_STATE_DATA (1006): the master and sync state set of broker groups. Unknown names are left out.
