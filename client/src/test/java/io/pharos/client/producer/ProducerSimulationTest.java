@@ -86,7 +86,7 @@ class ProducerSimulationTest {
         cluster.failOver("successor");
         cluster.advanceMillis(300);
 
-        assertThat(cluster.calls).extracting(Call::broker).containsExactly("a", "successor");
+        assertThat(cluster.calls(SendMessage.class)).extracting(Call::broker).containsExactly("a", "successor");
         assertThat(brokerOf(sent)).isEqualTo("a");
     }
 
@@ -99,7 +99,7 @@ class ProducerSimulationTest {
         cluster.calls.get(0).respond(STORED);
         cluster.advanceMillis(1_000);
 
-        assertThat(cluster.calls).hasSize(1);
+        assertThat(cluster.calls(SendMessage.class)).hasSize(1);
         assertThat(brokerOf(sent)).isEqualTo("a");
     }
 
