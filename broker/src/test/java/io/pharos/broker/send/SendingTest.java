@@ -5,6 +5,7 @@ import static io.pharos.broker.MessagingFixture.bytes;
 import static io.pharos.broker.MessagingFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.FullDisk;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.pull.PullSettings;
 import io.pharos.protocol.broker.SendMessage;
@@ -16,11 +17,8 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.HangingDisk;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,8 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.lucene.tests.mockfile.FilterFileStore;
-import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -362,28 +358,6 @@ class SendingTest {
                         "100 % full and nothing is stored above 90 %; make room");
             }
             assertThat(full.topics.all()).doesNotContainKeys("New", "%RETRY%new", "%DLQ%dead");
-        }
-    }
-
-    /** A folder of the real file system, on a disk that says it has no room. */
-    private static final class FullDisk extends FilterFileSystemProvider {
-        FullDisk() {
-            super("full://", FileSystems.getDefault());
-        }
-
-        @Override
-        public FileStore getFileStore(Path path) throws IOException {
-            return new FilterFileStore(super.getFileStore(path), getScheme()) {
-                @Override
-                public long getUsableSpace() {
-                    return 0;
-                }
-
-                @Override
-                public long getUnallocatedSpace() {
-                    return 0;
-                }
-            };
         }
     }
 

@@ -88,6 +88,10 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         long period = Math.max(
                 MIN_SCAN_MILLIS,
                 Math.min(MAX_SCAN_MILLIS, Math.min(settings.timeoutMillis(), settings.intervalMillis())));
+        if (!transactions.canStoreDecisions()) {
+            // The responses would be refused, and a committed transaction would run out of checks.
+            return nowMillis + period;
+        }
         if (Math.abs(nowMillis - scannedMillis) >= period) {
             scannedMillis = nowMillis;
             report();

@@ -76,6 +76,11 @@ public final class Transactions {
         return context.settings.get();
     }
 
+    /** False while the store refuses messages, for example because the disk is full. */
+    boolean canStoreDecisions() {
+        return store.refusal().isEmpty();
+    }
+
     /** Stores a half message. The group is used if the message names none. */
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
         TransactionSettings settings = settings();

@@ -1,0 +1,78 @@
+package io.pharos.broker.transaction.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.FullDisk;
+import io.pharos.broker.MessagingFixture;
+import io.pharos.broker.pull.PullSettings;
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.MessageStore;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TransactionChecksTest {
+    private static final TransactionSettings SETTINGS =
+            new TransactionSettings(true, 1_000, 1_000, 15, Long.MAX_VALUE, 10);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void aFullDiskUsesUpNoChecks() throws Exception {
+        assertThat(checksSent(folder.resolve("free"))).containsExactly("open");
+        assertThat(checksSent(new FullDisk().wrapPath(folder).resolve("full"))).isEmpty();
+    }
+
+    /** The ids that one step checks when a transaction is overdue. */
+    private List<String> checksSent(Path root) throws Exception {
+        List<String> checked = new ArrayList<>();
+        try (MessagingFixture broker = new MessagingFixture(root, new PullSettings(true, 1_000, true, 100), false);
+                StateLog state = new StateLog(
+                        broker.store, Files.createTempDirectory(folder, "state"), FileOps.system(), broker.clock)) {
+            MessageStore store = broker.store;
+            TransactionTable table = new TransactionTable(store, visitor -> {});
+            state.register(table);
+            state.start();
+            String properties = MessageProperties.format(Map.of(MessageProperties.UNIQUE_KEY, "open"));
+            Message message = new Message(
+                    "T", 0, 0, 0, 0, store.settings().storeHost(), 0, 0, properties, ByteBuffer.allocate(1));
+            // A full disk accepts only this kind of append.
+            store.appendState(HalfMessages.half(message, "producers")).get();
+            state.catchUp();
+            Transactions transactions = new Transactions(
+                    table,
+                    new Parking(store, broker.topics),
+                    state,
+                    new Transactions.Context(
+                            () -> SETTINGS,
+                            UnaryOperator.identity(),
+                            Runnable::run,
+                            (topic, decision, age) -> {},
+                            broker.clock));
+            TransactionChecks checks = new TransactionChecks(
+                    table,
+                    transactions,
+                    (group, topic) -> (id, half) -> checked.add(id),
+                    state,
+                    broker.topics,
+                    (topic, offset) -> {},
+                    new LogLimiter(broker.clock, "checks", Duration.ofSeconds(10), 20));
+
+            long unused = checks.step(broker.clock.wallMillis() + SETTINGS.timeoutMillis());
+        }
+        return checked;
+    }
+}
