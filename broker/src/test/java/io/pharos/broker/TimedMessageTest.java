@@ -1,18 +1,21 @@
 package io.pharos.broker;
 
 import static io.pharos.broker.DeferredRig.TOPIC;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.broker.timer.internal.TimedMessages;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecallHandle;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,6 +136,39 @@ class TimedMessageTest {
 
         rig.awaitBodies(TOPIC, "kept");
         assertThat(recall(TOPIC, kept).remark()).contains("no pending message");
+    }
+
+    @Test
+    void aDeletedTopicsTimerStaysDroppedAfterRetentionPassesTheDeletion() throws Exception {
+        rig.send("orphan", "TIMER_DELAY_SEC=3600");
+        assertThat(rig.ask(new DeleteTopicInBroker(TOPIC)).code()).isZero();
+        rig.send("successor", "TIMER_DELAY_SEC=3600");
+        for (int i = 0; i < 80; i++) {
+            rig.trySend("Filler", "x".repeat(15_000));
+        }
+        rig.restart(() -> Files.deleteIfExists(folder.resolve("commitlog/00000000000000000000")));
+        rig.trySend("Filler", "forces a checkpoint");
+        rig.restart(() -> null);
+
+        rig.advance(Duration.ofHours(1));
+
+        rig.awaitBodies(TOPIC, "successor");
+    }
+
+    @Test
+    void recallsAreRefusedWhileADrainCopiesTimers() throws Exception {
+        String before = rig.send("before", "TIMER_DELAY_SEC=3600").recallHandle();
+        String during = rig.send("during", "TIMER_DELAY_SEC=3600").recallHandle();
+        assertThat(rig.ask(new UpdateBrokerConfig(ByteBuffer.wrap("brokerPermission=4".getBytes(UTF_8))))
+                        .code())
+                .isZero();
+        assertThat(recall(TOPIC, before).code()).isZero();
+
+        assertThat(rig.ask(new RemoveTimers(List.of())).code()).isZero();
+
+        assertThat(recall(TOPIC, during).remark()).contains("a drain is moving");
+        rig.advance(Duration.ofMinutes(1));
+        assertThat(recall(TOPIC, during).code()).isZero();
     }
 
     @Test

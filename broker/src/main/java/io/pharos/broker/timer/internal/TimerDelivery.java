@@ -111,7 +111,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
     /** Null if the record is corrupt or its topic was deleted. */
     private @Nullable Message messageOf(TimerTable.Pending timer) {
         MessageRecord record = timer.record();
-        if (record == null) {
+        if (record == null || table.isOrphan(record)) {
             return null;
         }
         Map<String, String> properties = Parking.properties(record);

@@ -240,6 +240,14 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
+    /** Whether a timer's topic was deleted after it was stored. The store forgets a deletion when retention passes it. */
+    boolean isOrphan(MessageRecord record) {
+        synchronized (queue) {
+            return !deleted.isEmpty()
+                    && record.physicalOffset() < deleted.getOrDefault(realTopic(record.properties()), 0L);
+        }
+    }
+
     /** One batch of unclaimed timers from a key on that are due by a time. */
     List<Pending> list(TimerKey from, long dueByMillis) throws IOException {
         List<Pending> batch = new ArrayList<>();

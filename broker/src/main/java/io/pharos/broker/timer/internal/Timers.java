@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class Timers {
     private static final int MAX_RECENT_RECALLS = 10_000;
 
+    /** Covers the time in which a drain copies one page of timers. */
+    private static final long HANDOVER_MILLIS = 60_000;
+
     /** A system topic by name only. Apache RocketMQ's benchmarks send timed messages to it. */
     private static final String BENCHMARK_TOPIC = "BenchmarkTest";
 
@@ -50,6 +53,9 @@ public final class Timers {
 
     /** Answers a recall that a client repeats. Guarded by itself. */
     private final Set<RecallHandle> recalled = new LinkedHashSet<>();
+
+    /** Until this time, a pending timer may have a copy on another broker. */
+    private volatile long handoverEndMillis;
 
     /**
      * Creates the service.
@@ -165,6 +171,11 @@ public final class Timers {
         if (timer == null) {
             throw refused("the handle names no pending message; it was delivered, recalled or moved by a drain");
         }
+        // Checked after the claim, because a drain that starts later does not list a claimed timer.
+        if (clock.wallMillis() < handoverEndMillis) {
+            table.release(List.of(key));
+            throw refused("a drain is moving timed messages to other brokers, so the message may have a copy there");
+        }
         return removeClaimed(Map.of(key, countedTopic(timer.record()))).thenApply(appended -> {
             synchronized (recalled) {
                 recalled.add(handle);
@@ -203,9 +214,13 @@ public final class Timers {
         }
     }
 
-    /** Removes those of the timers that are pending, and returns their number. Reads from the disk. */
+    /**
+     * Removes those of the timers that are pending, and returns their number. Reads from the disk. Suspends recalls,
+     * because a drain calls this before it copies each page.
+     */
     CompletionStage<Integer> remove(List<TimerKey> keys) {
         StoreAnswers.checkMaster(parking.store());
+        handoverEndMillis = clock.wallMillis() + HANDOVER_MILLIS;
         Map<TimerKey, String> topics = new LinkedHashMap<>();
         try {
             for (TimerKey key : keys) {
@@ -243,6 +258,6 @@ public final class Timers {
     /** Empty if the record is corrupt or its topic was deleted. */
     private String countedTopic(@Nullable MessageRecord record) {
         String topic = record == null ? "" : TimedMessages.property(record, MessageProperties.REAL_TOPIC);
-        return record == null || parking.isDeleted(topic, record) ? "" : topic;
+        return record == null || parking.isDeleted(topic, record) || table.isOrphan(record) ? "" : topic;
     }
 }
