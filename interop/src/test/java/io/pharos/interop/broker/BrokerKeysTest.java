@@ -49,9 +49,17 @@ class BrokerKeysTest {
             "queryMessageThreadPoolNums",
             "sendMessageThreadPoolNums");
 
-    /** Of the transport: the start-up sets the port; the backlog is ignored there; useTLS follows its mode. Filters and recall are on. */
-    private static final Set<String> OTHERWISE_ON_PURPOSE =
-            Set.of("listenPort", "serverSocketBacklog", "useTLS", "enablePropertyFilter", "recallMessageEnable");
+    /** Of the transport: the start-up sets the port; the backlog is ignored there; useTLS follows its mode. Filters and recall are on. The HA port follows listenPort, and failover is safer and faster. */
+    private static final Set<String> OTHERWISE_ON_PURPOSE = Set.of(
+            "listenPort",
+            "serverSocketBacklog",
+            "useTLS",
+            "enablePropertyFilter",
+            "recallMessageEnable",
+            "haListenPort",
+            "minInSyncReplicas",
+            "haMaxTimeSlaveNotCatchup",
+            "controllerHeartBeatTimeoutMills");
 
     @ParameterizedTest
     @EnumSource(Release.class)
