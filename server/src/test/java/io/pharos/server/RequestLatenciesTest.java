@@ -49,14 +49,14 @@ class RequestLatenciesTest {
         latencies.add(Integer.MAX_VALUE, 3, false, MICRO);
         latencies.add(Integer.MIN_VALUE, 3, false, MICRO);
         for (int result = 100; result < 20_000; result++) {
-            if (result != 1_500) {
+            if (result != 1_500 && (result < 208 || result > 210)) {
                 latencies.add(105, result, false, MICRO);
             }
         }
 
         assertThat(shown())
                 .containsExactlyInAnyOrder(
-                        "other request_code_not_supported success 42999", "get_routeinfo_by_topic other success 19899");
+                        "other request_code_not_supported success 42999", "get_routeinfo_by_topic other success 19896");
     }
 
     @Test
