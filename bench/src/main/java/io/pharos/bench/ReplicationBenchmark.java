@@ -105,7 +105,7 @@ public final class ReplicationBenchmark implements Callable<Integer> {
     /** Pharos runs on its default heap. */
     private BrokerGroup start(boolean controlled) throws IOException {
         // Apache RocketMQ's controller uses reflection on java.lang.
-List<String> apache = List.of("-Xms256m", "-Xmx2g", "--add-opens=java.base/java.lang=ALL-UNNAMED");
+        List<String> apache = List.of("-Xms256m", "-Xmx2g", "--add-opens=java.base/java.lang=ALL-UNNAMED");
         return start(controlled, kind == Server.Kind.PHAROS ? List.of() : apache);
     }
 

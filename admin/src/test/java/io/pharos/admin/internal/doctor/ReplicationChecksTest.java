@@ -1,0 +1,52 @@
+package io.pharos.admin.internal.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.ControllerAdmin.Voter;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Topology.Role;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReplicationChecksTest {
+    private static final Replica MASTER = new Replica(1, Role.MASTER, "m:1", true, true, null, null);
+    private static final Voter LEADER = new Voter("c:1", ControllerAdmin.Role.LEADER, null);
+
+    private static Replica slave(long lagBytes, String problem) {
+        return new Replica(2, Role.SLAVE, "s:1", true, problem == null, lagBytes, problem);
+    }
+
+    private static List<String> findings(Voter voter, long minimum, Replica... replicas) {
+        Group group = new Group("c", "b", List.of("c:1"), 1L, List.of(1L, 2L), minimum, List.of(replicas));
+        return ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of(voter))).stream()
+                .map(finding -> finding.check() + " " + finding.subject() + ": " + finding.problem())
+                .toList();
+    }
+
+    @Test
+    void lagIsReportedAboveTheLimit() {
+        assertThat(findings(LEADER, 1, MASTER, slave(256 << 20, null))).isEmpty();
+        assertThat(findings(LEADER, 1, MASTER, slave(300 << 20, null)))
+                .containsExactly("REPLICATION b/2 at s:1: is 300 MiB behind its master");
+    }
+
+    @Test
+    void slaveThatDoesNotFollowTakesTheSetBelowItsMinimum() {
+        assertThat(findings(LEADER, 2, MASTER, slave(0, "the logs have diverged")))
+                .containsExactly(
+                        "SYNC_STATE_SET b: running replicas in sync: 1, minInSyncReplicas: 2; sends are rejected",
+                        "REPLICATION b/2 at s:1: the logs have diverged");
+    }
+
+    @Test
+    void voterProblemAndMissingLeaderAreBothReported() {
+        Voter stray = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, "the peer lists disagree");
+        assertThat(findings(stray, 1, MASTER, slave(0, null)))
+                .containsExactly(
+                        "CONTROLLER c:1: the peer lists disagree",
+                        "CONTROLLER c:1: no controller is the leader, so a failed master is not replaced");
+    }
+}
