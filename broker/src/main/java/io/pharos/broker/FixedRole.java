@@ -63,10 +63,13 @@ final class FixedRole implements RoleMode {
     @Override
     public void prepare() throws IOException {
         if (slave == null) {
+            replication.snapshots.abandon();
             files.state().lead();
             replication.sender.start(0, List.of(), this::slavesChanged);
             slavesChanged();
             files.becomeMaster();
+        } else {
+            replication.snapshots.resume();
         }
     }
 

@@ -195,12 +195,14 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
-    public void skipDeleted(Map<String, Long> topics) {
+    public void skipDeleted(Map<String, Long> topics) throws IOException {
         topics.forEach((topic, offset) -> {
             if (offset > log.end() && RawBatch.isDirectoryName(topic)) {
                 queues.beginAt(topic, offset);
             }
         });
+        // Otherwise recovery would dispatch the records that were skipped.
+        truncation.writeManifest();
     }
 
     @Override

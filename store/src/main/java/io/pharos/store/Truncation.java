@@ -138,6 +138,10 @@ final class Truncation {
         });
     }
 
+    void writeManifest() throws IOException {
+        exclusively(checkpoints::writeManifest);
+    }
+
     private void reset(long end) {
         writer.reset(end);
         flusher.reset(end);

@@ -89,6 +89,23 @@ class ReplicaLogTest {
     }
 
     @Test
+    void skippedRecordsStaySkippedAfterAKill() throws IOException {
+        StoreSettings settings = settings("slave");
+        try (MessageStore master = StoreRig.open(settings("master"));
+                MessageStore slave = slave(settings)) {
+            send(master, 0, "deleted").join();
+            slave.log().startAt(master.log().base());
+            slave.log().skipDeleted(Map.of("T", master.logEnd()));
+            copy(master, slave, new Random(1));
+            StoreRig.copy(settings.root(), directory.resolve("killed"));
+        }
+        try (MessageStore killed = slave(settings("killed"))) {
+            assertThat(killed.logEnd()).isPositive();
+            assertThat(killed.maxOffset("T", 0)).isZero();
+        }
+    }
+
+    @Test
     void corruptRecordAndOtherSegmentSizeAreRefused() throws IOException {
         try (MessageStore master = StoreRig.open(settings("master"));
                 MessageStore slave = slave(settings("slave").withSizes(2 * StoreRig.SEGMENT, 50))) {

@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.internal;
 
+import io.pharos.base.FileOps;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -24,6 +26,10 @@ public final class SnapshotImport implements SlaveState {
     private final StateLog state;
     private final Peers peers;
     private final Path directory;
+
+    /** The base of the last copy, which names deleted topics whose records may still arrive. */
+    private final Path keptBase;
+
     private boolean stale;
 
     public SnapshotImport(ReplicaLog log, StateLog state, Peers peers, Path directory) {
@@ -31,6 +37,25 @@ public final class SnapshotImport implements SlaveState {
         this.state = state;
         this.peers = peers;
         this.directory = directory;
+        keptBase = directory.resolveSibling("base");
+    }
+
+    /** Resumes an interrupted first copy. Opening a store forgets the topic deletions after its log's end. */
+    public void resume() throws IOException {
+        if (log.end() > log.start() && Files.exists(keptBase)) {
+            log.skipDeleted(baseIn(keptBase).deletedTopics());
+        }
+    }
+
+    /** The broker is a master, so the rest of the copied log never arrives. */
+    public void abandon() throws IOException {
+        if (Files.deleteIfExists(keptBase)) {
+            FileOps.system().syncFolder(keptBase.resolveSibling("."));
+        }
+    }
+
+    private static SnapshotFiles.Base baseIn(Path file) throws IOException {
+        return SnapshotFiles.Base.decode(Files.readAllBytes(file));
     }
 
     @Override
@@ -54,8 +79,9 @@ public final class SnapshotImport implements SlaveState {
             for (FetchSnapshot.Entry file : manifest.files()) {
                 download(master, session, file);
             }
-            SnapshotFiles.Base base =
-                    SnapshotFiles.Base.decode(Files.readAllBytes(directory.resolve(SnapshotFiles.BASE)));
+            SnapshotFiles.Base base = baseIn(directory.resolve(SnapshotFiles.BASE));
+            Files.move(directory.resolve(SnapshotFiles.BASE), keptBase, StandardCopyOption.ATOMIC_MOVE);
+            FileOps.system().syncFolder(keptBase.resolveSibling("."));
             if (log.end() == log.start()) {
                 log.startAt(base.log());
                 state.rewind();

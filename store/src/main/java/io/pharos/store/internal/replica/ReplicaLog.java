@@ -78,8 +78,8 @@ public interface ReplicaLog {
     /** For each deleted topic, the offset before which its records are obsolete. */
     Map<String, Long> deletedTopics();
 
-    /** Adopts another replica's {@link #deletedTopics} for the records that are yet to come. */
-    void skipDeleted(Map<String, Long> topics);
+    /** Durably adopts another replica's {@link #deletedTopics} for the records that are yet to come. */
+    void skipDeleted(Map<String, Long> topics) throws IOException;
 
     /** Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. */
     void truncate(long offset) throws IOException;
