@@ -19,7 +19,6 @@ import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.json.Json;
-import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.ha.internal.HaSocket;
 import io.pharos.server.internal.Peers;
@@ -47,12 +46,11 @@ public final class ApacheMaster {
     private final Peers peers;
     private final ReplicaLog log;
     private final Tables tables;
+    private final ApacheTables copies;
     private volatile long end = -1;
     private volatile boolean following;
     private volatile boolean stopped;
     private volatile @Nullable HaSocket socket;
-    private @Nullable DataVersion topicsVersion;
-    private @Nullable DataVersion groupsVersion;
 
     /** What Apache RocketMQ does not keep in its log. */
     public record Tables(Topics topics, Groups groups, ReplicatedOffsets offsets, DelayedMessages delays) {}
@@ -62,6 +60,7 @@ public final class ApacheMaster {
         this.peers = peers;
         this.log = log;
         this.tables = tables;
+        copies = new ApacheTables(tables.topics, tables.groups);
     }
 
     /** Whether a master is Apache RocketMQ's. One that does not say is taken for a Pharos master. */
@@ -165,16 +164,8 @@ public final class ApacheMaster {
 
     /** Copies the tables. Called by one thread. */
     void poll() throws IOException {
-        TopicTable topics = TopicTable.decode(get(new GetAllTopicConfig(TablePage.WHOLE)));
-        if (!topics.dataVersion().equals(topicsVersion)) {
-            tables.topics.adopt(topics);
-            topicsVersion = topics.dataVersion();
-        }
-        GroupTable groups = GroupTable.decode(get(new GetAllGroupConfig(TablePage.WHOLE)));
-        if (!groups.dataVersion().equals(groupsVersion)) {
-            tables.groups.adopt(groups);
-            groupsVersion = groups.dataVersion();
-        }
+        copies.adopt(TopicTable.decode(get(new GetAllTopicConfig(TablePage.WHOLE))));
+        copies.adopt(GroupTable.decode(get(new GetAllGroupConfig(TablePage.WHOLE))));
         tables.offsets.adopt(ConsumerOffsets.decode(get(new GetAllConsumerOffset())));
         tables.delays.adopt(DelayOffsets.decode(get(new GetAllDelayOffset())));
         end = number(runtimeInfo(), "commitLogMaxOffset");
