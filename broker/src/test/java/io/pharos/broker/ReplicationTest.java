@@ -319,6 +319,18 @@ class ReplicationTest {
     }
 
     @Test
+    void slaveThatHasNotCaughtUpHoldsUpNoSend() throws Exception {
+        Broker master = group.start(0, "brokerRole", "SYNC_MASTER", "haAllow", "127.0.0.1", "slaveTimeout", "100");
+        group.send(master, "before");
+        try (HaSocket slave = classic(master)) {
+            slave.writeOffset(0);
+            slave.readData();
+
+            assertThat(group.send(master, "a").code()).isZero();
+        }
+    }
+
+    @Test
     void halfAReportIsNoSlave() throws Exception {
         Broker master = group.start(0, "haAllow", "127.0.0.1", "haHousekeepingInterval", "1000");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), master.port() + 1)) {

@@ -29,8 +29,11 @@ public final class FixedAcks {
         timeout = Duration.ofMillis(config.get(ReplicationKeys.SLAVE_TIMEOUT));
     }
 
+    /** A slave that is still catching up, or turns out to have diverged, holds up no send. */
     private boolean isInSync(SlaveSession session) {
-        return session.cursor >= 0 && log.stored() - session.acknowledged <= maxGap;
+        return session.cursor >= 0
+                && session.acknowledged >= session.openedAt
+                && log.stored() - session.acknowledged <= maxGap;
     }
 
     /** A slave has reported, connected or disconnected. */

@@ -113,6 +113,7 @@ public final class LogSender {
             throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "a master serves at most " + MAX_SESSIONS + " slaves");
         }
         SlaveSession session = new SlaveSession(context.random().nextLong(), slave, context.nowNanos());
+        session.openedAt = log.stored();
         sessions.put(session.key, session);
         hasSessions = true;
         if (!ticking) {

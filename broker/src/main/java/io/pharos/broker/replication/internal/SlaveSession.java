@@ -14,6 +14,9 @@ public final class SlaveSession {
     /** Offset of the next byte to send; negative before the first fetch. */
     long cursor = -1;
 
+    /** Where the master's log ended when the session opened. */
+    long openedAt;
+
     long acknowledged;
     long sentConfirmed;
     long sentBytes;
