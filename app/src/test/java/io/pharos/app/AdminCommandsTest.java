@@ -8,10 +8,14 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.client.internal.BodyCodec;
 import io.pharos.nameserver.NameServer;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.testkit.TestCertificate;
 import java.io.ByteArrayOutputStream;
@@ -95,6 +99,24 @@ class AdminCommandsTest {
         assertThat(a.offsets().get("readers", "lagging", 0)).isZero();
         cluster.ok("group delete readers -y");
         assertThat(cluster.ok("group list")).doesNotContain("readers");
+    }
+
+    @Test
+    void lagOfAPopGroupLeavesOutAcknowledgedMessages() {
+        cluster.ok("topic create popped -q 1 -b broker-a");
+        cluster.ok("group create poppers");
+        IntStream.range(0, 5).forEach(i -> send(a, "popped", "m" + i));
+        Command popped =
+                a.call(new PopMessage("poppers", "popped", -1, 4, 600_000, 0, 0, true, null, null, false, null));
+        PopMessage.Answer answer = PopMessage.Answer.from(popped.ext());
+        Records.of(popped.body()).stream()
+                .skip(1)
+                .forEach(record -> a.call(AckMessage.of("poppers", "popped", answer.receipt(record, "broker-a"))));
+
+        assertThat(cluster.ok("group list")).contains("poppers 0 2 0 popped");
+        assertThat(cluster.ok("group describe poppers")).containsPattern("popped broker-a 0 0 5 2 \\d+[ms]");
+        cluster.ok("group delete poppers -y");
+        cluster.ok("topic delete popped -y");
     }
 
     @Test

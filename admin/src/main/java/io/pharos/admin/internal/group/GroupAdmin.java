@@ -14,10 +14,13 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.ClientConnection;
+import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -206,7 +209,42 @@ public final class GroupAdmin {
                                 range.countFrom(offset)));
             }
         }
-        return new BrokerView(state, queuesByGroup);
+        return new BrokerView(
+                state,
+                client.map(
+                        queuesByGroup.keySet(),
+                        group -> withoutAcknowledged(broker, group, requireNonNull(queuesByGroup.get(group)))));
+    }
+
+    /** Pop consumers acknowledge messages after their consumer offset. Only the broker knows how many. */
+    private static List<QueueLag> withoutAcknowledged(BrokerClient broker, String group, List<QueueLag> queues) {
+        String topics = queues.stream()
+                .filter(queue -> queue.offset() != null && queue.lag() > 1)
+                .map(QueueLag::topic)
+                .distinct()
+                .collect(Collectors.joining(";"));
+        if (topics.isEmpty()) {
+            return queues;
+        }
+        Map<MessageQueue, ConsumeStats.Progress> reported;
+        try {
+            reported = broker.read(new GetConsumeStats(group, null, topics), ConsumeStats::decode)
+                    .queues();
+        } catch (AdminException failure) {
+            // The offsets still give an upper bound.
+            return queues;
+        }
+        return queues.stream()
+                .map(queue -> {
+                    ConsumeStats.Progress progress =
+                            reported.get(new MessageQueue(queue.topic(), queue.broker(), queue.queueId()));
+                    long lag = progress == null
+                            ? queue.lag()
+                            : Math.min(queue.lag(), Math.max(0, progress.brokerOffset() - progress.consumerOffset()));
+                    return new QueueLag(
+                            queue.topic(), queue.broker(), queue.queueId(), queue.offset(), queue.maxOffset(), lag);
+                })
+                .toList();
     }
 
     private static Group merge(String group, Map<BrokerClient, BrokerView> views, boolean complete) {

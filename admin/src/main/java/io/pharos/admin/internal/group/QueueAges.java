@@ -90,7 +90,15 @@ public final class QueueAges {
     }
 
     private static Optional<Long> age(BrokerClient broker, QueueLag queue) {
-        long oldest = queue.maxOffset() - queue.lag();
+        long byLag = queue.maxOffset() - queue.lag();
+        Long offset = queue.offset();
+        // The offset is lower if pop consumers have acknowledged later messages, or if retention has deleted its
+        // message.
+        return (offset != null && offset < byLag ? ageAt(broker, queue, offset) : Optional.<Long>empty())
+                .or(() -> ageAt(broker, queue, byLag));
+    }
+
+    private static Optional<Long> ageAt(BrokerClient broker, QueueLag queue, long oldest) {
         return new QueueCursor(broker, queue.topic(), queue.queueId(), oldest, oldest + 1)
                 .next().stream()
                         .findFirst()
