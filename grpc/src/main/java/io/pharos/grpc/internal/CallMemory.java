@@ -21,6 +21,8 @@ final class CallMemory extends ServerStreamTracer {
     private @Nullable PeerConnection connection;
     private volatile Consumer<Status> refuse = status -> {};
     private long held;
+    private long wireBytes;
+    private long plainBytes;
     private boolean ended;
 
     /** The limit for all calls. */
@@ -53,7 +55,7 @@ final class CallMemory extends ServerStreamTracer {
             connection = on;
         }
         refuse = refusal;
-        inboundWireSize(BYTES_PER_CALL);
+        received(BYTES_PER_CALL, BYTES_PER_CALL);
     }
 
     /** How many more bytes the connection should queue. This reaches zero well before the connection is closed. */
@@ -64,7 +66,25 @@ final class CallMemory extends ServerStreamTracer {
 
     @Override
     public void inboundWireSize(long bytes) {
-        if (!add(bytes)) {
+        received(bytes, 0);
+    }
+
+    @Override
+    public void inboundUncompressedSize(long bytes) {
+        received(0, bytes);
+    }
+
+    /** A compressed request counts with the size that it has in memory. */
+    private void received(long wire, long plain) {
+        boolean fits;
+        synchronized (this) {
+            long before = Math.max(wireBytes, plainBytes);
+            wireBytes += wire;
+            plainBytes += plain;
+            long added = Math.max(wireBytes, plainBytes) - before;
+            fits = added == 0 || add(added);
+        }
+        if (!fits) {
             refuse.accept(Status.RESOURCE_EXHAUSTED.withDescription(
                     "the unfinished calls of this connection hold too much memory; use fewer at a time"));
         }

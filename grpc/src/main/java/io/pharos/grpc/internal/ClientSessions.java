@@ -3,10 +3,13 @@ package io.pharos.grpc.internal;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import apache.rocketmq.v2.Settings;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +20,9 @@ final class ClientSessions {
     private static final int HEAP_PER_SESSION = 16_384;
     private static final int HEAP_PER_RENEWAL = 2_048;
 
+    /** A parsed list of short tags takes many times its encoded size. */
+    private static final int HEAP_PER_SETTINGS_BYTE = 64;
+
     private final BrokerCore core;
     private final Brokers brokers;
     private final long maxSessions;
@@ -24,12 +30,15 @@ final class ClientSessions {
     private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
     private final AtomicInteger renewals = new AtomicInteger();
     private final Scheduler.Cancellation scanning;
+    private final Map<ClientSession, Integer> settingsBytes = new HashMap<>();
+    private long freeSettingsBytes;
 
     ClientSessions(BrokerCore core, Brokers brokers, long heapBytes) {
         this.core = core;
         this.brokers = brokers;
         maxSessions = heapBytes / HEAP_PER_SESSION;
         maxRenewals = heapBytes / HEAP_PER_RENEWAL;
+        freeSettingsBytes = heapBytes / HEAP_PER_SETTINGS_BYTE;
         scanning = core.timer().every(SCAN_PERIOD, this::scan);
         core.metrics().gauge("pharos_grpc_clients", "Client ids with a gRPC session.", sessions::size);
     }
@@ -53,6 +62,27 @@ final class ClientSessions {
         }
         session.heard(caller);
         return session;
+    }
+
+    /** A session keeps its topics and filters until it ends. They may take no more than remains for all others. */
+    synchronized void reserveSettings(ClientSession session, Settings settings) {
+        int bytes = settings.getSubscription().getSerializedSize()
+                + settings.getPublishing().getSerializedSize();
+        long available = freeSettingsBytes + settingsBytes.getOrDefault(session, 0);
+        if (bytes > available / 2) {
+            throw new ApiException(
+                    Code.TOO_MANY_REQUESTS,
+                    "the client's topics and filters have " + bytes + " bytes, and the broker has capacity for "
+                            + available / 2 + "; use shorter filters, or raise PHAROS_HEAP");
+        }
+        if (session.isOpen()) {
+            settingsBytes.put(session, bytes);
+            freeSettingsBytes = available - bytes;
+        }
+    }
+
+    private synchronized void releaseSettings(ClientSession session) {
+        freeSettingsBytes += Objects.requireNonNullElse(settingsBytes.remove(session), 0);
     }
 
     /** A consumer may hold no more messages than remain for all others. */
@@ -119,6 +149,7 @@ final class ClientSessions {
     private void end(String id, ClientSession session) {
         if (sessions.remove(id, session)) {
             session.close();
+            releaseSettings(session);
             session.renewals().releaseAll();
         }
     }

@@ -49,7 +49,8 @@ final class Routes {
     private final LogLimiter noise;
     private final AsyncCache<List<String>, GetGrpcEndpoint.Answer> endpoints;
 
-    private record Master(QueueData queues, GetGrpcEndpoint.Answer endpoint) {}
+    /** {@code isSelf} is false on a slave, which has the name of its master. */
+    private record Master(QueueData queues, GetGrpcEndpoint.Answer endpoint, boolean isSelf) {}
 
     Routes(BrokerCore core, String ownName) {
         this.core = core;
@@ -106,9 +107,7 @@ final class Routes {
                                 + topic + "', or set grpcServerPort on its brokers");
             }
             // The address that reached this broker is known to work, also through a port mapping.
-            boolean repeat = masters.size() == 1
-                    && masters.get(0).queues.brokerName().equals(ownName)
-                    && accessPoint.getAddressesCount() == 1;
+            boolean repeat = masters.size() == 1 && masters.get(0).isSelf && accessPoint.getAddressesCount() == 1;
             return masters.stream()
                     .flatMap(master -> queuesOf(master, resource, repeat ? accessPoint : endpointsOf(master.endpoint)))
                     .toList();
@@ -120,7 +119,7 @@ final class Routes {
         if (!core.cluster().hasNameServers()) {
             return CompletableFuture.completedFuture(Stream.ofNullable(core.topic(topic))
                     .map(own -> new QueueData(ownName, own.readQueues(), own.writeQueues(), own.permission(), 0))
-                    .map(queues -> new Master(queues, core.grpcEndpoint(topic)))
+                    .map(queues -> new Master(queues, core.grpcEndpoint(topic), true))
                     .toList());
         }
         return core.cluster().route(topic).thenCompose(route -> {
@@ -129,7 +128,7 @@ final class Routes {
                             .sorted(Comparator.comparing(QueueData::brokerName))
                             .flatMap(queues -> Brokers.masterOf(known, queues.brokerName()).stream()
                                     .map(address -> endpoint(address, topic)
-                                            .thenApply(endpoint -> new Master(queues, endpoint)))))
+                                            .thenApply(endpoint -> new Master(queues, endpoint, isOwn(address))))))
                     .toList();
             return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
                     .thenApply(all -> masters.stream()
@@ -139,8 +138,12 @@ final class Routes {
         });
     }
 
+    private boolean isOwn(String address) {
+        return address.equals(core.config().address());
+    }
+
     private CompletableFuture<GetGrpcEndpoint.Answer> endpoint(String address, String topic) {
-        if (address.equals(core.config().address())) {
+        if (isOwn(address)) {
             return CompletableFuture.completedFuture(core.grpcEndpoint(topic));
         }
         return endpoints.get(

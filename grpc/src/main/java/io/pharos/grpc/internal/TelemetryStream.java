@@ -71,6 +71,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         Settings completed = ClientSettings.complete(sent, core);
         timeout.cancel();
         ClientSession joined = sessions.of(call.caller());
+        sessions.reserveSettings(joined, sent);
         session = joined;
         // Heartbeat calls report a registration that fails.
         CompletableFuture<?> unused = joined.attach(this, sent);

@@ -33,15 +33,25 @@ import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.ThreadStackTrace;
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -50,10 +60,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -314,6 +327,114 @@ class GrpcApiTest {
                 });
 
         assertThat(receive(client, receiveRequest(LONG, LONG)).messages()).hasSize(1);
+    }
+
+    @Test
+    void compressedRequestsCountWithTheirInflatedSize() throws Exception {
+        start();
+        ReceiveMessageRequest.Builder padded = receiveRequest(LONG, LONG);
+        padded.getGroupBuilder().setResourceNamespace("x".repeat(8 << 20));
+        ReceiveMessageRequest request = padded.build();
+        Channel compressing = ClientInterceptors.intercept(client, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return next.newCall(method, options.withCompression("gzip"));
+            }
+        });
+        CompletableFuture<Status> firstEnd = new CompletableFuture<>();
+
+        // A connection may hold at most 128 MiB.
+        for (int i = 0; i < 17 && !firstEnd.isDone(); i++) {
+            GrpcRig.Exchange<ReceiveMessageRequest, ReceiveMessageResponse> poll =
+                    new GrpcRig.Exchange<>(compressing, MessagingServiceGrpc.getReceiveMessageMethod()).start(10);
+            poll.call.sendMessage(request);
+            poll.call.halfClose();
+            var unused = poll.ended.thenRun(
+                    () -> firstEnd.complete(poll.responses.element().getStatus()));
+        }
+
+        assertThat(firstEnd.get(2, TimeUnit.MINUTES).getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
+    }
+
+    @Test
+    void filtersOfAllClientsShareALimitAndAreReleasedWithTheirSession() throws Exception {
+        start();
+        TelemetryCommand.Builder large = GrpcRig.settings(ClientType.SIMPLE_CONSUMER).toBuilder();
+        large.getSettingsBuilder()
+                .getSubscriptionBuilder()
+                .getSubscriptionsBuilder(0)
+                .getTopicBuilder()
+                .setResourceNamespace("x"
+                        .repeat((int) Math.min(12 << 20, Runtime.getRuntime().maxMemory() / 160)));
+        List<Channel> accepted = new ArrayList<>();
+        Status status;
+        do {
+            Channel next = rig.connect("client" + accepted.size());
+            status = settle(next, large.build());
+            accepted.add(next);
+        } while (status.getCode() == Code.OK
+                && accepted.size() * (12L << 20) < Runtime.getRuntime().maxMemory() / 8);
+
+        assertStatus(status, Code.TOO_MANY_REQUESTS, "shorter filters");
+        assertStatus(settle(client, GrpcRig.settings(ClientType.SIMPLE_CONSUMER)), Code.OK, "");
+        stub(accepted.get(0)).notifyClientTermination(NotifyClientTerminationRequest.getDefaultInstance());
+        assertStatus(settle(rig.connect("late"), large.build()), Code.OK, "");
+    }
+
+    private static Status settle(Channel channel, TelemetryCommand settings) throws InterruptedException {
+        GrpcRig.Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(channel);
+        stream.call.sendMessage(settings);
+        return stream.next().getStatus();
+    }
+
+    @Test
+    void aSlaveAsAccessPointRoutesToItsMaster() throws Exception {
+        Map<String, String> flags = new HashMap<>(Map.of(
+                "bindAddress",
+                "127.0.0.1",
+                "listenPort",
+                Integer.toString(TestPorts.reserve()),
+                "metricsPort",
+                "-1",
+                "dataDir",
+                directory.resolve("names").toString()));
+        try (NameServer names =
+                NameServer.start(NameServerConfig.reader().flags(flags).build(), clock)) {
+            start("namesrvAddr", names.address(), "brokerIP1", "127.0.0.1");
+            flags.remove("dataDir");
+            flags.putAll(Map.of(
+                    "listenPort", Integer.toString(TestPorts.reserve()),
+                    "namesrvAddr", names.address(),
+                    "brokerIP1", "127.0.0.1",
+                    "brokerName", "b",
+                    "brokerId", "1",
+                    "brokerRole", "SLAVE",
+                    "mappedFileSizeCommitLog", "33554432",
+                    "storePathRootDir", directory.resolve("slave").toString()));
+            try (Broker slave = Broker.start(BrokerConfig.reader().flags(flags).build(), clock)) {
+                GrpcPort.open(slave.core(), 0);
+                int port = slave.core().grpcEndpoint("").port();
+                Channel channel = rig.connect(
+                        NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext(), "client");
+                QueryRouteRequest.Builder request =
+                        QueryRouteRequest.newBuilder().setTopic(TOPIC);
+                request.getEndpointsBuilder()
+                        .addAddressesBuilder()
+                        .setHost("127.0.0.1")
+                        .setPort(port);
+
+                assertThat(await().atMost(Duration.ofMinutes(1))
+                                .until(
+                                        () -> stub(channel)
+                                                .queryRoute(request.build())
+                                                .getMessageQueuesList(),
+                                        queues -> !queues.isEmpty()))
+                        .extracting(queue ->
+                                queue.getBroker().getEndpoints().getAddresses(0).getPort())
+                        .containsOnly(rig.port);
+            }
+        }
     }
 
     @Test
