@@ -84,7 +84,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     }
 
     @Override
-    public void prepare() {
+    public void prepare() throws IOException {
+        replication.snapshots.resume();
         log.policy(AckPolicy.CONFIRMED, Duration.ofMillis(config.get(ReplicationKeys.SLAVE_TIMEOUT)));
     }
 
@@ -198,6 +199,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
     @Override
     public long beginEpoch() throws IOException {
+        replication.snapshots.abandon();
         files.state().lead();
         log.fence(null);
         try {

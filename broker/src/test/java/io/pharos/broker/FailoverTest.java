@@ -3,7 +3,11 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
@@ -176,6 +180,62 @@ class FailoverTest {
 
         Broker former = group.start(1, "minInSyncReplicas", "1");
         await().untilAsserted(() -> assertThat(group.bodies(former)).containsExactly("both", "new"));
+    }
+
+    @Test
+    void truncatedStateIsReplacedEvenAfterARestart() throws Exception {
+        List<Broker> replicas = replicas(2, "minInSyncReplicas", "1");
+        group.sendUntilStored(replicas.get(0), "both");
+        replicas.get(1).close();
+        group.sendUntilStored(replicas.get(0), "lost");
+        assertThat(group.rig.send(replicas.get(0), "Lost", "lost", "").code()).isZero();
+        replicas.get(0).close();
+        Broker forced = group.start(2, "minInSyncReplicas", "1");
+        await().until(() -> elect(2, true).code() == 0);
+        group.sendUntilStored(forced, "new");
+        // The master cannot export its state while a file is in the directory's place.
+        Path export = group.directory(2).resolve("replication/export");
+        Files.deleteIfExists(export);
+        Files.createFile(export);
+        Broker interrupted = group.start(1, "minInSyncReplicas", "1");
+        await().untilAsserted(() -> assertThat(group.problem(interrupted)).contains("not connected to the master"));
+        interrupted.close();
+        Files.delete(export);
+
+        Broker former = group.start(1, "minInSyncReplicas", "1");
+        group.awaitCaughtUp(forced, former);
+
+        assertThat(group.rig.ask(former, BrokerRig.pull("Lost", 0, 0)).code()).isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
+    }
+
+    @Test
+    void replicaThatRestartsDuringItsFirstCopyGetsNoDeletedMessages() throws Exception {
+        Broker master = replicas(1, "minInSyncReplicas", "1").get(0);
+        for (int i = 0; i < 5; i++) {
+            group.sendUntilStored(master, "x".repeat(300_000));
+        }
+        assertThat(group.rig.ask(master, new DeleteTopicInBroker("T")).code()).isZero();
+        // A corrupt record in the second segment holds the copy up.
+        Path segment = group.directory(1).resolve("commitlog/00000000000001048576");
+        flipByte(segment, 1_000);
+        Broker first = group.start(2, "minInSyncReplicas", "1");
+        await().untilAsserted(() -> assertThat(group.problem(first)).contains("is corrupt"));
+        first.close();
+        flipByte(segment, 1_000);
+
+        Broker slave = group.start(2, "minInSyncReplicas", "1");
+        group.awaitCaughtUp(master, slave);
+
+        assertThat(group.rig.ask(slave, new GetMaxOffset("T", 0, true)).ext().get("offset")).isEqualTo("0");
+    }
+
+    private static void flipByte(Path path, long position) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(position);
+            int value = file.read();
+            file.seek(position);
+            file.write(~value);
+        }
     }
 
     @Test

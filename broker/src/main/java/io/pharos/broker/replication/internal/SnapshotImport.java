@@ -30,7 +30,8 @@ public final class SnapshotImport implements SlaveState {
     /** The base of the last copy, which names deleted topics whose records may still arrive. */
     private final Path keptBase;
 
-    private boolean stale;
+    /** Exists while the state may include records that were truncated. */
+    private final Path staleMarker;
 
     public SnapshotImport(ReplicaLog log, StateLog state, Peers peers, Path directory) {
         this.log = log;
@@ -38,6 +39,7 @@ public final class SnapshotImport implements SlaveState {
         this.peers = peers;
         this.directory = directory;
         keptBase = directory.resolveSibling("base");
+        staleMarker = directory.resolveSibling("stale");
     }
 
     /** Resumes an interrupted first copy. Opening a store forgets the topic deletions after its log's end. */
@@ -49,8 +51,12 @@ public final class SnapshotImport implements SlaveState {
 
     /** The broker is a master, so the rest of the copied log never arrives. */
     public void abandon() throws IOException {
-        if (Files.deleteIfExists(keptBase)) {
-            FileOps.system().syncFolder(keptBase.resolveSibling("."));
+        delete(keptBase);
+    }
+
+    private static void delete(Path file) throws IOException {
+        if (Files.deleteIfExists(file)) {
+            FileOps.system().syncFolder(file.resolveSibling("."));
         }
     }
 
@@ -60,12 +66,17 @@ public final class SnapshotImport implements SlaveState {
 
     @Override
     public void truncated() throws IOException {
-        stale |= state.rewind();
+        if (state.isAheadOfLog()) {
+            // First, because the rewind erases the evidence.
+            FileOps.system().writeAndSync(staleMarker, new byte[0]);
+            FileOps.system().syncFolder(staleMarker.resolveSibling("."));
+            state.rewind();
+        }
     }
 
     @Override
     public boolean isStale() {
-        return stale;
+        return Files.exists(staleMarker);
     }
 
     /** The log gets its first record only afterwards, so an interrupted copy is repeated. */
@@ -91,7 +102,7 @@ public final class SnapshotImport implements SlaveState {
         } finally {
             SnapshotFiles.delete(directory);
         }
-        stale = false;
+        delete(staleMarker);
         LOG.info("copied the master's state offset=[{}] logStart=[{}]", manifest.offset(), log.start());
     }
 

@@ -88,9 +88,20 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** The broker is a slave from now on. The log must be fenced. */
     public void follow() {
-        readAllTo = Long.MAX_VALUE;
-        ranges.clear();
+        // A catch-up in progress still needs the ranges.
+        synchronized (components) {
+            readAllTo = Long.MAX_VALUE;
+            ranges.clear();
+        }
         failWaiters("the broker is no longer the master; send the request again");
+    }
+
+    /** Whether a snapshot or a truncation has left the state after the log's end. */
+    public boolean isAheadOfLog() {
+        synchronized (components) {
+            long end = log.end();
+            return applied > end || components.all().stream().anyMatch(slot -> slot.from > end);
+        }
     }
 
     /** Resumes at the log's end if a snapshot or a truncation has left the state after it; false if not. */
