@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -226,7 +226,8 @@ class FailoverTest {
         Broker slave = group.start(2, "minInSyncReplicas", "1");
         group.awaitCaughtUp(master, slave);
 
-        assertThat(group.rig.ask(slave, new GetMaxOffset("T", 0, true)).ext().get("offset")).isEqualTo("0");
+        assertThat(group.rig.ask(slave, new GetMaxOffset("T", 0, true)).ext().get("offset"))
+                .isEqualTo("0");
     }
 
     private static void flipByte(Path path, long position) throws IOException {

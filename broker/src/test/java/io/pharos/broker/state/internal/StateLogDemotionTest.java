@@ -27,7 +27,8 @@ class StateLogDemotionTest {
             Thread demotion = new Thread(state::follow);
             Recorder recorder = new Recorder(() -> {
                 demotion.start();
-                await().until(() -> Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED).contains(demotion.getState()));
+                await().until(() ->
+                        Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED).contains(demotion.getState()));
             });
             state.register(recorder);
             var unused = state.commit(recorder, new byte[] {1});
