@@ -8,6 +8,7 @@ import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +31,10 @@ final class SyncStateSet {
     private final long markerEnd;
     private final long maxLagNanos;
     private final Map<Long, Progress> progress = new HashMap<>();
+
+    /** Members from the election that have not connected yet. Any other member without a session has lost it. */
+    private final Set<Long> expected = new HashSet<>();
+
     private GroupState group;
     private ReplicaHeartbeat.@Nullable Proposal proposal;
     private Set<Long> committed = Set.of();
@@ -44,7 +49,6 @@ final class SyncStateSet {
     private static final class Progress {
         long target;
         long sinceNanos;
-        boolean connected;
 
         Progress(long target, long nowNanos) {
             this.target = target;
@@ -65,6 +69,7 @@ final class SyncStateSet {
         this.markerEnd = markerEnd;
         maxLagNanos = maxLag.toNanos();
         update(group);
+        expected.addAll(committed);
     }
 
     /** The controller raises the set epoch for every proposal, also for one that it refuses. */
@@ -78,6 +83,7 @@ final class SyncStateSet {
                 ? committed
                 : rules.awaited(committed, proposal.members().keySet());
         progress.keySet().retainAll(committed);
+        expected.retainAll(committed);
     }
 
     ReplicaHeartbeat.@Nullable Proposal proposal() {
@@ -128,9 +134,9 @@ final class SyncStateSet {
         Progress member = progress.computeIfAbsent(id, first -> new Progress(log.stored(), nowNanos));
         SlaveSession session = sender.sessionOf(id);
         if (session == null) {
-            return member.connected || nowNanos - member.sinceNanos > maxLagNanos;
+            return !expected.contains(id) || nowNanos - member.sinceNanos > maxLagNanos;
         }
-        member.connected = true;
+        expected.remove(id);
         if (session.acknowledged() >= member.target && session.heardNanos() - member.sinceNanos > 0) {
             member.target = log.stored();
             member.sinceNanos = session.heardNanos();
