@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The original's command line prints the same about a broker of ours as about one of the original that has been through the same. */
 class SameToolsTest {
-    /** Topics for transactions, timers, pop and replication, which our broker does not have yet. */
+    /** System topics for transactions, timers and pop, which a Pharos broker does not list. */
     private static final Pattern LATER = Pattern.compile("\\b(RMQ_SYS_(ROCKSDB_)?TRANS_|rmq_sys_)");
 
     /** Settings of the original that mean nothing here, most of them sizes of pools that there are none of. */
@@ -72,8 +72,8 @@ class SameToolsTest {
         MqAdmin.Outcome ours = running.join();
         assertThat(ours.ended()).as("ours %s", ours).isEqualTo(line.contains("@") ? "running" : "done");
         assertThat(theirs.ended()).as("theirs %s", theirs).isEqualTo(ours.ended());
-        assertThat(withoutLaterTopics(OURS.printed().normal(ours.out(), measured)))
-                .isEqualTo(withoutLaterTopics(THEIRS.printed().normal(theirs.out(), measured)));
+        assertThat(withoutLaterTopics(OURS.printed().normal(withoutLogOffsets(ours.out()), measured)))
+                .isEqualTo(withoutLaterTopics(THEIRS.printed().normal(withoutLogOffsets(theirs.out()), measured)));
         if (line.startsWith("!")) {
             assertThat(OURS.printed().codes(ours.err()))
                     .contains("CODE: ")
@@ -110,6 +110,11 @@ class SameToolsTest {
             }
         }
         return names;
+    }
+
+    /** A Pharos log also has records of topics, groups and offsets between the messages. */
+    private static String withoutLogOffsets(String text) {
+        return text.replaceAll("(CommitLog Offset: +|commitLogOffset=|physicOffset=)\\d+", "$1OFFSET");
     }
 
     private static String withoutLaterTopics(String text) {
