@@ -235,6 +235,20 @@ class BrowserTest {
     }
 
     @Test
+    void editOfAllBrokersReportsAnUnreachableOne() {
+        cluster.createTopic("orders", 1);
+        cluster.register("broker-z", 0, "127.0.0.1:" + TestPorts.reserve());
+
+        open("/topics/orders");
+        button("Edit").click();
+        field("Read queues").fill("2");
+        button("Save").click();
+
+        assertThat(page.locator("dialog .banner.bad")).containsText("broker-a: updated");
+        assertThat(page.locator("dialog .banner.bad")).containsText("broker-z");
+    }
+
+    @Test
     void viewerLogsInAndUsesKeyboardLanguageAndTheme(@TempDir Path directory) throws Exception {
         Path users = directory.resolve("users");
         UsersFile.put(users, "vera", Role.VIEWER, "veras password");

@@ -13,7 +13,10 @@ import org.slf4j.LoggerFactory;
 public final class Audit {
     private static final Logger LOG = LoggerFactory.getLogger("audit");
     private static final int MAX_FIELDS = 16;
-    private static final Pattern SECRET = Pattern.compile("(?i)secret|password|token|accessKey|credentials(?!File)");
+
+    /** The last three are settings of Apache RocketMQ whose values contain a password or an authorization header. */
+    private static final Pattern SECRET = Pattern.compile("(?i)secret|password|token|accessKey|credentials(?!File)"
+            + "|initAuthenticationUser|socksProxyConfig|ExporterHeader");
 
     private Audit() {}
 

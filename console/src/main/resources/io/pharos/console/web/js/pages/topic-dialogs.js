@@ -59,8 +59,8 @@ export function CreateTopic({ onClose }) {
     );
 }
 
-/** @param {Closable & {name: string, placements: Api.Placement[]}} props */
-export function EditTopic({ name, placements, onClose }) {
+/** @param {Closable & {name: string, placements: Api.Placement[], complete: boolean}} props */
+export function EditTopic({ name, placements, complete, onClose }) {
     const [broker, setBroker] = useState("");
     const [readQueues, setReadQueues] = useState("");
     const selected = placements.filter((placement) => broker === "" || placement.broker === broker);
@@ -86,7 +86,8 @@ export function EditTopic({ name, placements, onClose }) {
     const onSubmit = async (values) => {
         await change("PATCH", path`/topics/${name}`, {
             ...values,
-            brokers: selected.map((placement) => placement.broker),
+            // "All brokers" includes those that did not respond, so that a partial change is reported as a failure.
+            brokers: broker === "" && !complete ? [] : selected.map((placement) => placement.broker),
             ordered: values.ordered || null,
         });
         toast(t("Updated topic {0}", name));

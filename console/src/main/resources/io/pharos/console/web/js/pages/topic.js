@@ -80,6 +80,7 @@ export function Topic({ name, tab }) {
     /** @type {Resource<Api.Topic>} */
     const resource = useResource(base, { intervalMillis: 5000 });
     const placements = resource.data?.brokers;
+    const complete = resource.data?.failures.length === 0;
     const actions = placements && [
         deleteAction({
             name,
@@ -87,7 +88,11 @@ export function Topic({ name, tab }) {
             path: base,
             list: "/topics",
         }),
-        action({ label: t("Edit"), icon: "edit", dialog: (onClose) => h(EditTopic, { name, placements, onClose }) }),
+        action({
+            label: t("Edit"),
+            icon: "edit",
+            dialog: (onClose) => h(EditTopic, { name, placements, complete, onClose }),
+        }),
         sendAction(name),
     ];
     /** @param {Api.Topic} topic */
