@@ -3,6 +3,7 @@ package io.pharos.admin.internal.drain;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupAdmin;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +119,7 @@ public final class Drain {
         BrokerSnapshot snapshot;
         RouteSnapshot routes;
         try {
+            requireSameMaster();
             snapshot = BrokerSnapshot.read(broker);
             routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
             blockers.addAll(findBlockers(snapshot, routes, warnings));
@@ -151,6 +154,18 @@ public final class Drain {
                                     : "; the drain changes it last, so that send-backs succeed")));
         }
         return result(blockers, warnings);
+    }
+
+    /** After a failover, the state of the former master says nothing about the broker group. */
+    private void requireSameMaster() {
+        List<String> masters = new Discovery(broker.client())
+                .views().value().values().stream()
+                        .flatMap(view -> Stream.ofNullable(view.brokers().get(broker.name())))
+                        .flatMap(data -> Stream.ofNullable(data.addresses().get(0L)))
+                        .toList();
+        if (!masters.isEmpty() && !masters.contains(broker.ref().address())) {
+            throw AdminException.rejected("the master is now " + masters.get(0) + "; start the drain again");
+        }
     }
 
     private List<Blocker> findBlockers(BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
@@ -74,6 +75,7 @@ public final class StopWrite {
         }
         setPermission(permission | Permission.WRITE);
         List<Outcome> outcomes = new ArrayList<>(List.of(new Outcome(broker.name(), true, "accepts writes")));
+        outcomes.addAll(client.apply(broker.ref().slaves(), this::resumeSlave));
         outcomes.addAll(client.apply(client.nameServers(), address -> {
             if (fences.fencesOf(address).isEmpty()) {
                 return "routes follow the broker's registration";
@@ -82,6 +84,17 @@ public final class StopWrite {
             return "fence lifted";
         }));
         return outcomes;
+    }
+
+    /** The permission is not replicated. A drained master that became a slave would reject sends after its election. */
+    private String resumeSlave(String address) {
+        BrokerClient slave =
+                new BrokerClient(client, new BrokerRef(broker.ref().cluster(), broker.name(), address, List.of()));
+        int permission = slave.permission();
+        if (!Permissions.canWrite(permission)) {
+            new StopWrite(slave).setPermission(permission | Permission.WRITE);
+        }
+        return "accepts writes if it becomes the master";
     }
 
     /** Compares counts, because the broker may know the same name servers by other addresses. */
