@@ -38,7 +38,26 @@ public final class GrpcAgent {
     }
 
     public static void main(String[] args) throws Exception {
+        warmUp(args[0]);
         Agent.serve(new GrpcAgent(args[0])::carryOut);
+    }
+
+    /** On a busy machine, loading gRPC and TLS on both sides takes longer than the default request timeout of 3 s. */
+    private static void warmUp(String endpoint) throws Exception {
+        ClientConfiguration patient = ClientConfiguration.newBuilder()
+                .setEndpoints(endpoint)
+                .setRequestTimeout(Duration.ofMinutes(1))
+                .build();
+        try {
+            ClientServiceProvider.loadService()
+                    .newProducerBuilder()
+                    .setClientConfiguration(patient)
+                    .setTopics("warm-up")
+                    .build()
+                    .close();
+        } catch (IllegalStateException noSuchTopic) {
+            // The refusal has made the round trip too.
+        }
     }
 
     private List<String> carryOut(List<String> words) throws Exception {
