@@ -7,7 +7,9 @@ import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
@@ -27,7 +29,7 @@ final class BrokerGroup implements AutoCloseable {
     static final String TOPIC = "replicated";
     static final int QUEUES = 8;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     final List<Server> nameServers = new ArrayList<>();
     final List<Broker> brokers = new ArrayList<>();
@@ -86,8 +88,16 @@ final class BrokerGroup implements AutoCloseable {
         return new BrokerClient(admin, new BrokerRef("bench", NAME, "127.0.0.1:" + broker.port(), List.of()));
     }
 
+    /** 0 for an Apache RocketMQ broker in its first seconds, when it fails to report its statistics. */
     long logEnd(Broker broker) {
-        return client(broker).runtime().stats().number("commitLogMaxOffset");
+        try {
+            return client(broker).runtime().stats().number("commitLogMaxOffset");
+        } catch (AdminException failure) {
+            if (!failure.hasCode(ResponseCode.SYSTEM_ERROR)) {
+                throw failure;
+            }
+            return 0;
+        }
     }
 
     /** Waits until all replicas are in sync, and returns the master. */

@@ -109,10 +109,12 @@ final class OutageProbe implements AutoCloseable {
         faultNanos = System.nanoTime();
     }
 
-    /** Waits for the next acknowledged send, and returns its time in milliseconds after {@code sinceNanos}. */
+    /** Milliseconds from {@code sinceNanos} to the next acknowledged send; infinite if there is none in two minutes. */
     double awaitRecovery(long sinceNanos) throws IOException {
         while (recoveredNanos == 0) {
-            BrokerGroup.requireInTime(sinceNanos, "no send was acknowledged after the fault");
+            if (System.nanoTime() - sinceNanos > BrokerGroup.TIMEOUT.toNanos()) {
+                return Double.POSITIVE_INFINITY;
+            }
             Server.pause(Duration.ofMillis(10));
         }
         return (recoveredNanos - sinceNanos) / 1e6;
