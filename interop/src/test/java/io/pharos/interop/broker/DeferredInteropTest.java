@@ -138,7 +138,9 @@ class DeferredInteropTest {
 
     @Test
     void aStoreChangesHandsWithPendingTimersAndHalfMessages() {
-        Broker apache = lab.broker(spec).awaitRegistered(server);
+        // A check that overtakes a decision leaves a copy of the half message open, so checks start after the
+        // decisions.
+        Broker apache = lab.broker(spec.with("transactionTimeOut", "3600000")).awaitRegistered(server);
         createTopic(apache, "T");
         DeferredClient client = lab.deferredClient(Release.V5_5_0, server.address(), "shop");
         client.order("half", "T", "committed there", COMMIT, UNKNOWN);
@@ -153,6 +155,7 @@ class DeferredInteropTest {
         String handle = client.order("send", "T", "recalled here", "TIMER_DELAY_SEC=3600")
                 .get(0);
         awaitBodies(apache, "T", "committed there", "delivered there");
+        client(apache).updateConfig(Map.of("transactionTimeOut", "500"));
         // Apache RocketMQ appends an open half message again for each check.
         apache.awaiting("checks")
                 .until(() -> client(apache)
