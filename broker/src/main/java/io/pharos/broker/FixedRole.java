@@ -151,6 +151,10 @@ final class FixedRole implements RoleMode {
         if (listener != null) {
             listener.close();
         }
-        replication.context.execute(replication.sender::stop);
+        replication.context.execute(() -> {
+            replication.sender.stop();
+            // The last records must not wait for a slave, or the last snapshots would lack them.
+            acks.update();
+        });
     }
 }

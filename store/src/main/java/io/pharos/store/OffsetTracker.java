@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +39,14 @@ final class OffsetTracker {
     private final Set<ConsumeQueue> unpublished = new LinkedHashSet<>();
     private final Deque<Pending> awaitingWrite = new ArrayDeque<>();
     private final Deque<Pending> awaitingAck = new ArrayDeque<>();
+    /** Stored but not yet readable, under {@link AckPolicy#REPLICATED}. */
+    private final Deque<Write> awaitingReplicas = new ArrayDeque<>();
+
     private AckPolicy policy = AckPolicy.LOCAL;
     private Duration replicaTimeout = Duration.ZERO;
     private long replicated;
+    /** Up to here the replicas took too long, so reads no longer wait for them. */
+    private long overdue;
 
     private volatile long stored;
     private volatile boolean listenerFailed;
@@ -58,6 +64,9 @@ final class OffsetTracker {
             return result.endOffset();
         }
     }
+
+    /** Ends at a record boundary, which the offset that an Apache RocketMQ slave reports need not. */
+    private record Write(long end, long sinceNanos) {}
 
     long stored() {
         return stored;
@@ -116,13 +125,17 @@ final class OffsetTracker {
             stored = Math.max(stored, Math.min(storedOffset, log.end()));
             replicated = Math.max(replicated, Math.min(replicatedOffset, log.end()));
             long everywhere = Math.min(stored, replicated);
-            long confirmed = policy == AckPolicy.CONFIRMED ? everywhere : stored;
+            if (advanced && policy == AckPolicy.REPLICATED) {
+                awaitingReplicas.add(new Write(stored, clock.monotonicNanos()));
+            }
+            boolean waits = policy == AckPolicy.CONFIRMED || policy == AckPolicy.REPLICATED;
+            acknowledged = pollTo(awaitingAck, waits ? everywhere : stored);
+            long confirmed = readableTo(everywhere, acknowledged);
             if (confirmed > log.confirmed()) {
                 log.confirmedTo(confirmed);
                 published = publish(confirmed);
                 advanced = true;
             }
-            acknowledged = pollTo(awaitingAck, policy == AckPolicy.REPLICATED ? everywhere : confirmed);
             missing = policy == AckPolicy.REPLICAS_MISSING;
         }
         for (Pending pending : acknowledged) {
@@ -132,6 +145,20 @@ final class OffsetTracker {
             listeners.forEach(Runnable::run);
         }
         published.forEach(this::notifyArrival);
+    }
+
+    private long readableTo(long everywhere, List<Pending> acknowledged) {
+        if (policy != AckPolicy.REPLICATED) {
+            awaitingReplicas.clear();
+            return policy == AckPolicy.CONFIRMED ? everywhere : stored;
+        }
+        long end = acknowledged.isEmpty()
+                ? 0
+                : acknowledged.get(acknowledged.size() - 1).end();
+        while (!awaitingReplicas.isEmpty() && awaitingReplicas.getFirst().end <= Math.max(everywhere, overdue)) {
+            end = Math.max(end, awaitingReplicas.removeFirst().end);
+        }
+        return Math.max(end, overdue);
     }
 
     private List<ConsumeQueue> publish(long confirmed) {
@@ -194,7 +221,16 @@ final class OffsetTracker {
             strict = policy == AckPolicy.CONFIRMED;
             expired = remove(pending ->
                     now - pending.sinceNanos >= (pending.end() > local ? flushTimeout : replicaTimeout).toNanos());
+            if (policy == AckPolicy.REPLICATED) {
+                overdue = LongStream.concat(
+                                expired.stream().mapToLong(Pending::end).filter(end -> end <= local),
+                                awaitingReplicas.stream()
+                                        .takeWhile(write -> now - write.sinceNanos >= replicaTimeout.toNanos())
+                                        .mapToLong(Write::end))
+                        .reduce(overdue, Math::max);
+            }
         }
+        advance(0, 0);
         for (Pending pending : expired) {
             if (strict) {
                 pending.future.completeExceptionally(new StoreRefused(
@@ -228,5 +264,7 @@ final class OffsetTracker {
     synchronized void reset(long end) {
         stored = end;
         replicated = Math.min(replicated, end);
+        overdue = 0;
+        awaitingReplicas.clear();
     }
 }

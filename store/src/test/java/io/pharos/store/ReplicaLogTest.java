@@ -3,6 +3,7 @@ package io.pharos.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
@@ -173,9 +174,10 @@ class ReplicaLogTest {
             store.log().policy(AckPolicy.REPLICATED, TIMEOUT);
             CompletableFuture<Appended> slow = send(store, 0, "slow");
             assertThat(slow).isNotDone();
-            assertThat(store.maxOffset("T", 0)).isEqualTo(1);
+            assertThat(store.maxOffset("T", 0)).isZero();
             clock.advance(TIMEOUT);
             assertThat(slow.join().replicated()).isFalse();
+            assertThat(store.maxOffset("T", 0)).isEqualTo(1);
             assertThat(slow.join().replicaMissing()).isFalse();
             store.log().policy(AckPolicy.REPLICAS_MISSING, TIMEOUT);
             assertThat(send(store, 0, "missing").join().replicaMissing()).isTrue();
@@ -183,6 +185,40 @@ class ReplicaLogTest {
             CompletableFuture<Appended> strict = send(store, 0, "strict");
             clock.advance(TIMEOUT);
             assertThatThrownBy(strict::join).hasMessageContaining("did not confirm");
+        }
+    }
+
+    @Test
+    void synchronousMasterHidesWhatItsSlaveLacks() throws IOException {
+        try (MessageStore store = StoreRig.open(settings("a"), new ManualClock())) {
+            store.log().policy(AckPolicy.REPLICATED, TIMEOUT);
+            CompletableFuture<Appended> first = send(store, 0, "first");
+            long firstEnd = store.logEnd();
+            CompletableFuture<Appended> second = send(store, 0, "second");
+            assertThat(store.maxOffset("T", 0)).isZero();
+
+            store.log().replicatedTo(firstEnd + 7);
+            assertThat(first).isCompleted();
+            assertThat(second).isNotDone();
+            assertThat(store.maxOffset("T", 0)).isEqualTo(1);
+            assertThat(store.log().confirmed()).as("a record boundary").isEqualTo(firstEnd);
+
+            store.log().policy(AckPolicy.REPLICAS_MISSING, TIMEOUT);
+            assertThat(store.maxOffset("T", 0)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void messageThatNobodyWaitsForIsHiddenOnlyUntilTheTimeout() throws IOException {
+        ManualClock clock = new ManualClock();
+        try (MessageStore store = StoreRig.open(settings("a"), clock)) {
+            store.log().policy(AckPolicy.REPLICATED, TIMEOUT);
+            Message message = new Message("T", 0, 0, 0, 1, StoreRig.PRODUCER, 0, 0, "", UTF_8.encode("one-way"));
+            assertThat(store.append(message, false)).isCompleted();
+            assertThat(store.maxOffset("T", 0)).isZero();
+
+            clock.advance(TIMEOUT);
+            await().until(() -> store.maxOffset("T", 0) == 1);
         }
     }
 

@@ -42,14 +42,14 @@ class SyncMasterLossTest {
         lab.close();
     }
 
-    private void startPair() {
-        master = broker("SYNC_MASTER", 0);
-        slave = broker("SLAVE", 1);
+    private void startPair(Duration slaveTimeout) {
+        master = broker("SYNC_MASTER", 0, slaveTimeout);
+        slave = broker("SLAVE", 1, slaveTimeout);
         inspector.awaitHealthy(2);
         inspector.createTopic(Inspector.TOPIC);
     }
 
-    private Server broker(String role, int id) {
+    private Server broker(String role, int id, Duration slaveTimeout) {
         return new Server(
                 lab,
                 List.of(),
@@ -61,7 +61,7 @@ class SyncMasterLossTest {
                         "brokerRole=" + role,
                         "brokerId=" + id,
                         "inSyncReplicas=2",
-                        "slaveTimeout=500",
+                        "slaveTimeout=" + slaveTimeout.toMillis(),
                         "mappedFileSizeCommitLog=1048576",
                         "namesrvAddr=" + nameServer.address()));
     }
@@ -69,7 +69,8 @@ class SyncMasterLossTest {
     @Test
     void slaveHasEveryAcknowledgedMessageOfADestroyedMaster() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            startPair();
+            // After the timeout, consumers may read what the slave lacks.
+            startPair(Duration.ofMinutes(1));
             try (History history = new History(nameServer.address(), LOAD, SEND_TIMEOUT)) {
                 history.awaitMoreAcknowledged(1_000 + 37 * round);
                 history.setFaulty(true);
@@ -85,7 +86,7 @@ class SyncMasterLossTest {
 
     @Test
     void nothingIsAcknowledgedWhileTheSlaveIsFrozenOrDead() throws Exception {
-        startPair();
+        startPair(Duration.ofMillis(500));
         try (History history = new History(nameServer.address(), LOAD, SEND_TIMEOUT)) {
             history.awaitMoreAcknowledged(200);
             history.setFaulty(true);
@@ -104,6 +105,24 @@ class SyncMasterLossTest {
             master.destroy();
             history.awaitAllConsumed();
             history.check(inspector.messages(slave.address));
+        }
+    }
+
+    @Test
+    void consumersReadNothingThatAFrozenSlaveLacks() throws Exception {
+        startPair(Duration.ofMinutes(1));
+        try (History history = new History(nameServer.address(), LOAD, SEND_TIMEOUT)) {
+            history.awaitMoreAcknowledged(200);
+            history.setFaulty(true);
+            slave.process().freeze();
+            Inspector.eventually("sends that time out")
+                    .until(() -> history.failures().size() >= LOAD.size());
+            master.destroy();
+            history.halt();
+            slave.restart();
+
+            history.check(Inspector.eventually("the slave")
+                    .until(() -> inspector.messages(slave.address), stored -> !stored.isEmpty()));
         }
     }
 

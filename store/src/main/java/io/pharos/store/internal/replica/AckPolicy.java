@@ -4,7 +4,7 @@ package io.pharos.store.internal.replica;
 public enum AckPolicy {
     /** Nothing. */
     LOCAL,
-    /** Appends wait for the replicas, and succeed as not replicated after the timeout. Reads do not wait. */
+    /** Appends and reads wait for the replicas. After the timeout, an append succeeds as not replicated and is readable. */
     REPLICATED,
     /** Too few replicas are available: appends succeed as not replicated without waiting. */
     REPLICAS_MISSING,
