@@ -26,6 +26,9 @@ public final class LogSender {
     private static final int MAX_FETCHES = 16;
     private static final int MAX_SESSIONS = 32;
     private static final Duration TICK = Duration.ofMillis(50);
+    /** While a batch is unacknowledged, appends are collected for the next one for at most this time. */
+    private static final Duration LINGER = Duration.ofMillis(1);
+
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
     private static final long HEARTBEAT_NANOS = Duration.ofMillis(250).toNanos();
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
@@ -39,6 +42,10 @@ public final class LogSender {
     private final Map<Long, SlaveSession> sessions = new LinkedHashMap<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean hasSessions;
+    /** Whether a slave has acknowledged all it was sent, and waits for more. */
+    private volatile boolean hasIdleSlave;
+
+    private boolean lingering;
     private boolean ticking;
     private long ratesNanos;
     private @Nullable Term term;
@@ -151,15 +158,20 @@ public final class LogSender {
         }
         CompletableFuture<FetchLog.Batch> batch = new CompletableFuture<>();
         if (request.stored() >= 0) {
-            report(session, request.stored());
+            acknowledge(session, request.stored());
         }
         session.fetches.add(batch);
-        send(session);
+        sendAll();
         return batch;
     }
 
     /** A slave has the log up to an offset. */
     public void report(SlaveSession session, long stored) {
+        acknowledge(session, stored);
+        sendAll();
+    }
+
+    private void acknowledge(SlaveSession session, long stored) {
         if (stored < 0 || stored > session.cursor) {
             throw refuse(session, "the slave reports offset " + stored + ", but was sent only up to " + session.cursor);
         }
@@ -206,10 +218,32 @@ public final class LogSender {
 
     /** Runs on every append, on any thread. */
     private void wake() {
-        if (hasSessions && !woken.get() && !woken.getAndSet(true)) {
+        if (hasIdleSlave && !woken.get() && !woken.getAndSet(true)) {
             context.execute(() -> {
                 woken.set(false);
-                List.copyOf(sessions.values()).forEach(this::send);
+                sendAll();
+            });
+        }
+    }
+
+    private void sendAll() {
+        boolean idle = false;
+        boolean busy = false;
+        // Before the log's end is read, so that no append is missed.
+        hasIdleSlave = true;
+        for (SlaveSession session : List.copyOf(sessions.values())) {
+            send(session);
+            if (!session.fetches.isEmpty()) {
+                idle |= session.acknowledged >= session.cursor;
+                busy |= session.acknowledged < session.cursor;
+            }
+        }
+        hasIdleSlave = idle;
+        if (busy && !lingering) {
+            lingering = true;
+            context.later(LINGER, () -> {
+                lingering = false;
+                sendAll();
             });
         }
     }
