@@ -24,6 +24,7 @@ import io.pharos.broker.send.SendHandlers;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.LockQueues;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
@@ -90,6 +91,8 @@ final class BrokerRequestTable {
                         clients.stuck(),
                         subjects.messaging().pulling()::subscribed)
                 .enter(table, threads.admin(), subjects.messaging().filters(), threads.clock());
+        table.intercept(LockQueues.LOCK.code(), clients.lockOwners())
+                .intercept(LockQueues.UNLOCK.code(), clients.lockOwners());
         new OffsetHandlers(files.offsets(), files.queues(), names, noise, threads.timer(), clients.clients())
                 .enter(table, threads.lookups(), threads.admin());
         new QueueHandlers(files.queues(), names, reports).enter(table, threads.lookups(), threads.admin());

@@ -8,8 +8,10 @@ import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.Leaving;
 import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.client.StuckQueues;
+import io.pharos.broker.client.internal.LockOwners;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
@@ -23,7 +25,7 @@ import java.util.Locale;
 import java.util.concurrent.Executor;
 
 /** Who is connected and what follows from it, from the configuration to the metrics. */
-record ClientSetup(Clients clients, QueueLocks locks, ClientCalls calls, StuckQueues stuck) {
+record ClientSetup(Clients clients, QueueLocks locks, LockOwners lockOwners, ClientCalls calls, StuckQueues stuck) {
     /** What clients say of themselves may take up a third of the heap. */
     private static final int HEAP_PART = 3;
 
@@ -46,6 +48,15 @@ record ClientSetup(Clients clients, QueueLocks locks, ClientCalls calls, StuckQu
             Executor caughtUp) {
         QueueLocks locks =
                 new QueueLocks(clock, files.topics()::find, config.get(BrokerKeys.RELEASE_LOCKS_ON_DISCONNECT));
+        LockOwners lockOwners = new LockOwners(files.state());
+        files.state().register(lockOwners);
+        if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
+            locks.logTo(lockOwners, files.role());
+            // For the locks that end without a request.
+            Scheduler.Cancellation unused = keeping.every(Duration.ofSeconds(1), () -> {
+                var unusedConfirmation = lockOwners.flush();
+            });
+        }
         ClientCalls calls = new ClientCalls(clock);
         Groups groups = files.groups();
         Clients clients = new Clients(settings(config), clock, timer, caughtUp, calls, locks, groups::isNotified);
@@ -53,7 +64,7 @@ record ClientSetup(Clients clients, QueueLocks locks, ClientCalls calls, StuckQu
         int queues = (int) Math.min(Integer.MAX_VALUE, Machine.heapBytes() / HEAP_PER_QUEUE);
         StuckQueues stuck = new StuckQueues(clients, queues, after, rules(groups, files.topics()), clock);
         Scheduler.Cancellation unused = keeping.every(stuck.period(), stuck::look);
-        return new ClientSetup(clients, locks, calls, stuck);
+        return new ClientSetup(clients, locks, lockOwners, calls, stuck);
     }
 
     private static ClientSettings settings(BrokerConfig config) {

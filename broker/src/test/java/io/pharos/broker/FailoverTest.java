@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.LockQueues;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
@@ -15,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +109,42 @@ class FailoverTest {
         group.sendUntilStored(next, "after");
         Broker back = group.start(1);
         await().untilAsserted(() -> assertThat(group.bodies(back)).containsExactly("now", "later", "after"));
+    }
+
+    @Test
+    void queueLocksKeepTheirOwnersAtTheNextMaster() throws Exception {
+        List<Broker> replicas = replicas(2);
+        Broker first = replicas.get(0);
+        Broker second = replicas.get(1);
+        group.sendUntilStored(first, "creates the topic");
+        assertThat(lock(first, false, "owner", 0, 1)).containsExactly(0, 1);
+        assertThat(lock(first, true, "owner", 1)).isEmpty();
+
+        assertThat(elect(2, false).code()).isZero();
+        await().until(() -> isMaster(second));
+        assertThat(lock(second, false, "rival", 0, 1)).containsExactly(1);
+        assertThat(lock(second, false, "owner", 0, 1)).containsExactly(0);
+        assertThat(lock(second, true, "owner", 0)).isEmpty();
+
+        first.close();
+        Broker restarted = group.start(1);
+        group.awaitCaughtUp(second, restarted);
+        await().until(() -> elect(1, false).code() == 0);
+        await().until(() -> isMaster(restarted));
+        assertThat(lock(restarted, false, "third", 0, 1)).containsExactly(0);
+    }
+
+    /** Returns the ids of the granted queues. */
+    private List<Integer> lock(Broker broker, boolean unlock, String client, Integer... queueIds) throws Exception {
+        SortedSet<MessageQueue> queues = new TreeSet<>();
+        Stream.of(queueIds).forEach(id -> queues.add(new MessageQueue("T", "b", id)));
+        Command response = group.rig.ask(broker, new LockQueues(unlock, "orderly", client, queues, false));
+        assertThat(response.code()).as(response.remark()).isZero();
+        return unlock
+                ? List.of()
+                : LockQueues.Answer.decode(response.body()).locked().stream()
+                        .map(MessageQueue::queueId)
+                        .toList();
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.client.internal.LockOwners;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.role.internal.Role;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.Quoted;
@@ -33,6 +36,8 @@ public final class QueueLocks {
     /** Clients trust a lock for 30 s after its renewal; the rest covers the response and the message being consumed. */
     private static final Duration ORPHAN_LIFE = Duration.ofSeconds(35);
 
+    private static final long NO_CONNECTION = -1;
+
     private static final int MOST = 250_000;
     private static final int MOST_OF_A_HOST = MOST / 2;
 
@@ -50,6 +55,8 @@ public final class QueueLocks {
 
     private final boolean releaseOnDisconnect;
     private long forgottenNanos;
+    /** Set while this broker is the master of a group with failover. */
+    private @Nullable LockOwners log;
 
     /**
      * Has given no lock yet.
@@ -95,6 +102,9 @@ public final class QueueLocks {
                     count(wish.group(), next, 1);
                     locks.put(name, next);
                     granted.add(queue);
+                    if (!isOwn) {
+                        logOwner(wish.group(), name, wish.clientId());
+                    }
                 } else {
                     isFull = true;
                 }
@@ -109,6 +119,46 @@ public final class QueueLocks {
                             + MOST_OF_A_HOST + " of " + MOST + "; let fewer groups consume in order there");
         }
         return granted;
+    }
+
+    /** Keeps the locks over a change of the master. */
+    public void logTo(LockOwners owners, Role role) {
+        role.register(new MasterService() {
+            @Override
+            public void start() {
+                lead(owners);
+            }
+
+            @Override
+            public void stop() {
+                follow();
+                owners.discardUnlogged();
+            }
+        });
+    }
+
+    /** The previous master's locks last as those of a lost consumer do, until their owners renew them. */
+    private synchronized void lead(LockOwners owners) {
+        follow();
+        long now = clock.monotonicNanos();
+        owners.all().forEach((lock, clientId) -> {
+            Holder holder = new Holder(clientId, NO_CONNECTION, "", now, true);
+            groups.computeIfAbsent(lock.group(), group -> new HashMap<>()).put(lock.queue(), holder);
+            count(lock.group(), holder, 1);
+            orphanGroups.add(lock.group());
+        });
+        log = owners;
+    }
+
+    private synchronized void follow() {
+        log = null;
+        Set.copyOf(groups.keySet()).forEach(group -> remove(group, holder -> true));
+    }
+
+    private void logOwner(String group, QueueName queue, @Nullable String clientId) {
+        if (log != null) {
+            log.changed(new LockOwners.Lock(group, queue), clientId);
+        }
     }
 
     /** The queue by its topic's own name, whatever the client calls this broker; null when it is not here. */
@@ -140,6 +190,7 @@ public final class QueueLocks {
                 if (holder != null && holder.clientId.equals(wish.clientId())) {
                     locks.remove(name);
                     count(wish.group(), holder, -1);
+                    logOwner(wish.group(), name, null);
                 }
             }
             dropIfEmpty(wish.group(), locks);
@@ -221,10 +272,11 @@ public final class QueueLocks {
     private void remove(String group, Predicate<Holder> condition) {
         Map<QueueName, Holder> locks = groups.get(group);
         if (locks != null) {
-            locks.values().removeIf(holder -> {
-                boolean isGone = condition.test(holder);
+            locks.entrySet().removeIf(lock -> {
+                boolean isGone = condition.test(lock.getValue());
                 if (isGone) {
-                    count(group, holder, -1);
+                    count(group, lock.getValue(), -1);
+                    logOwner(group, lock.getKey(), null);
                 }
                 return isGone;
             });

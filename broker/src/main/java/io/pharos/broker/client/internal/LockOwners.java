@@ -1,0 +1,153 @@
+package io.pharos.broker.client.internal;
+
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Interceptor;
+import io.pharos.store.QueueName;
+import io.pharos.store.StoreRefused;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The owners of queue locks in the commit log, for the next master. Renewals are not logged. Thread-safe. */
+public final class LockOwners implements StateComponent, Interceptor {
+    /** Real group names and client ids are far shorter. A lock with a longer one is not replicated. */
+    private static final int MAX_NAME_LENGTH = 1_000;
+
+    private static final int LOCKS_PER_RECORD = 64;
+
+    private final StateWriter writer;
+    private final Map<Lock, String> owners = new ConcurrentHashMap<>();
+
+    // Guarded by this.
+    private final Map<Lock, Optional<String>> unlogged = new HashMap<>();
+    private CompletableFuture<?> lastRecord = CompletableFuture.completedFuture(null);
+
+    /** A group's lock on a queue. */
+    public record Lock(String group, QueueName queue) {}
+
+    public LockOwners(StateWriter writer) {
+        this.writer = writer;
+    }
+
+    /** The owners according to the log. */
+    public Map<Lock, String> all() {
+        return Map.copyOf(owners);
+    }
+
+    /** The broker is no longer the master. */
+    public synchronized void discardUnlogged() {
+        unlogged.clear();
+    }
+
+    /** Responds to a lock or unlock request once the next master would know of it. */
+    @Override
+    public CompletionStage<Reply> intercept(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        return handler.get().thenCompose(reply -> flush().thenApply(logged -> reply));
+    }
+
+    /** Records a new owner, or with null a release, for the next {@link #flush}. */
+    public synchronized void changed(Lock lock, @Nullable String clientId) {
+        if (lock.group.length() > MAX_NAME_LENGTH) {
+            return;
+        }
+        unlogged.put(lock, Optional.ofNullable(clientId).filter(id -> id.length() <= MAX_NAME_LENGTH));
+    }
+
+    /**
+     * Appends the changes. Never fails, because consumers go on while the log refuses records; the next call tries again.
+     *
+     * @return completes once the replicas have the changes, or have failed to confirm them
+     */
+    public synchronized CompletableFuture<?> flush() {
+        try {
+            while (!unlogged.isEmpty()) {
+                List<Map.Entry<Lock, Optional<String>>> batch =
+                        unlogged.entrySet().stream().limit(LOCKS_PER_RECORD).toList();
+                lastRecord = writer.commit(this, encode(batch)).handle((stored, failure) -> true);
+                batch.forEach(change -> unlogged.remove(change.getKey()));
+            }
+        } catch (StoreRefused refused) {
+            // Bounds the backlog: a lock that came and went meanwhile needs no record.
+            unlogged.entrySet()
+                    .removeIf(change ->
+                            lastRecord.isDone() && change.getValue().isEmpty() && !owners.containsKey(change.getKey()));
+        }
+        return lastRecord;
+    }
+
+    private static byte[] encode(List<Map.Entry<Lock, Optional<String>>> changes) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            for (Map.Entry<Lock, Optional<String>> change : changes) {
+                out.writeUTF(change.getKey().group);
+                out.writeUTF(change.getKey().queue.topic());
+                out.writeInt(change.getKey().queue.queueId());
+                out.writeBoolean(change.getValue().isPresent());
+                out.writeUTF(change.getValue().orElse(""));
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    private void decode(byte[] changes) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(changes));
+        while (in.available() > 0) {
+            Lock lock = new Lock(in.readUTF(), new QueueName(in.readUTF(), in.readInt()));
+            boolean held = in.readBoolean();
+            String clientId = in.readUTF();
+            owners.compute(lock, (same, previous) -> held ? clientId : null);
+        }
+    }
+
+    @Override
+    public String name() {
+        return "locks";
+    }
+
+    @Override
+    public void apply(ByteBuffer change, long offset) {
+        byte[] bytes = new byte[change.remaining()];
+        change.slice().get(bytes);
+        try {
+            decode(bytes);
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    @Override
+    public void restore(byte @Nullable [] snapshot) throws IOException {
+        owners.clear();
+        if (snapshot != null) {
+            decode(snapshot);
+        }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        List<Map.Entry<Lock, Optional<String>>> all = owners.entrySet().stream()
+                .map(owner -> Map.entry(owner.getKey(), Optional.of(owner.getValue())))
+                .toList();
+        return () -> encode(all);
+    }
+}
