@@ -248,8 +248,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     }
 
     @Override
-    public void truncated() throws IOException {
-        replication.snapshots.truncated();
+    public void truncate(long offset) throws IOException {
+        replication.snapshots.truncate(offset);
     }
 
     @Override

@@ -131,8 +131,7 @@ public final class Follower {
         long offset = Math.max(log.start(), corrupt >= answer.start() ? Math.min(common, corrupt) : common);
         if (offset < log.end()) {
             LOG.warn("truncating the log to follow the master offset=[{}] bytes=[{}]", offset, log.end() - offset);
-            log.truncate(offset);
-            state.truncated();
+            state.truncate(offset);
         }
         log.acceptCorruption();
     }

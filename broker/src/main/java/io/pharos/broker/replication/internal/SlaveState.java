@@ -4,8 +4,8 @@ import java.io.IOException;
 
 /** The state that a slave derives from its log. All methods may block. */
 public interface SlaveState {
-    /** The log was truncated. */
-    void truncated() throws IOException;
+    /** Truncates the log. If that removes records that were applied, the state is stale, even after a crash. */
+    void truncate(long offset) throws IOException;
 
     /** Whether a truncation has removed records that were already applied. */
     boolean isStale();

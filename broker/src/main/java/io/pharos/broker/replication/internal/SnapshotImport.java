@@ -65,13 +65,15 @@ public final class SnapshotImport implements SlaveState {
     }
 
     @Override
-    public void truncated() throws IOException {
-        if (state.isAheadOfLog()) {
-            // First, because the rewind erases the evidence.
+    public void truncate(long offset) throws IOException {
+        // The state thread may still be on its way to the confirm offset.
+        state.catchUp();
+        if (state.isAheadOf(offset)) {
             FileOps.system().writeAndSync(staleMarker, new byte[0]);
             FileOps.system().syncFolder(staleMarker.resolveSibling("."));
-            state.rewind();
         }
+        log.truncate(offset);
+        state.rewind();
     }
 
     @Override

@@ -96,10 +96,9 @@ public final class StateLog implements StateWriter, AutoCloseable {
         failWaiters("the broker is no longer the master; send the request again");
     }
 
-    /** Whether a snapshot or a truncation has left the state after the log's end. */
-    public boolean isAheadOfLog() {
+    /** Whether the state includes records from an offset on. */
+    public boolean isAheadOf(long end) {
         synchronized (components) {
-            long end = log.end();
             return applied > end || components.all().stream().anyMatch(slot -> slot.from > end);
         }
     }

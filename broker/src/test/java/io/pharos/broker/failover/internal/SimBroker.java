@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.json.Json;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -181,7 +182,9 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
     public void announce(long brokerId, long epoch) {}
 
     @Override
-    public void truncated() {}
+    public void truncate(long offset) throws IOException {
+        log.truncate(offset);
+    }
 
     @Override
     public void copyFrom(String master, long session) {}
