@@ -11,6 +11,7 @@ import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
@@ -87,6 +88,17 @@ class TransactionTest {
 
     private MessageRecord nextCheck() throws InterruptedException {
         return Objects.requireNonNull(rig.checks.poll(1, TimeUnit.MINUTES));
+    }
+
+    @Test
+    void halfAndTimedMessagesCannotBeSentBack() throws Exception {
+        for (SendMessage.Answer hidden : List.of(prepare("half").stored(), rig.send("timed", "TIMER_DELAY_SEC=600"))) {
+            long offset = MessageId.parse(hidden.msgId()).physicalOffset();
+            Command response = rig.ask(new SendBack(offset, "readers", -1, null, null, false, null));
+            assertThat(response.code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(response.remark()).contains("was never delivered");
+        }
+        assertThat(rig.bodies("%DLQ%readers")).isEmpty();
     }
 
     @Test

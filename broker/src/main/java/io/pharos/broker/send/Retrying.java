@@ -113,6 +113,13 @@ public final class Retrying {
                         ResponseCode.SYSTEM_ERROR,
                         "look message by offset failed, " + request.physicalOffset()
                                 + ": no message begins there any more, or it was never one"));
+        if (topics.isSystem(record.topic()) && topics.find(record.topic()) == null) {
+            // A half message, a pending timer or broker state.
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "the record at offset " + request.physicalOffset() + " was never delivered; send back the"
+                            + " commit log offset of a consumed message");
+        }
         Integer asked = request.maxReconsumeTimes();
         int max = asked == null ? retry.maxTimes() : asked;
         boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || record.reconsumeTimes() >= max;
