@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateGroups;
@@ -14,6 +15,7 @@ import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupTable;
@@ -26,9 +28,11 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.TopicConfigCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -46,6 +51,9 @@ import java.util.stream.IntStream;
 /** Typed requests to one broker's master. They work on Pharos and on Apache RocketMQ 4.9 and 5.x. */
 public record BrokerClient(AdminClient client, BrokerRef ref) {
     public static final String PERMISSION_KEY = "brokerPermission";
+
+    /** For more topics, the whole table is cheaper. */
+    private static final int MAX_SINGLE_LOOKUPS = 500;
 
     public String name() {
         return ref.name();
@@ -61,6 +69,36 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     public SortedMap<String, TopicConfig> topics() {
         return read(new GetAllTopicConfig(TablePage.WHOLE), TopicTable::decode).topics();
+    }
+
+    /** Those of the named topics that exist. */
+    public Map<String, TopicConfig> topics(Set<String> names) {
+        if (names.size() <= MAX_SINGLE_LOOKUPS) {
+            try {
+                Map<String, TopicConfig> found = new TreeMap<>();
+                client.map(names, this::topic).forEach((name, topic) -> topic.ifPresent(it -> found.put(name, it)));
+                return found;
+            } catch (AdminException failure) {
+                if (failure.kind() == AdminException.Kind.UNREACHABLE) {
+                    throw failure;
+                }
+                // Apache RocketMQ 4 lacks the request.
+            }
+        }
+        Map<String, TopicConfig> table = new TreeMap<>(topics());
+        table.keySet().retainAll(names);
+        return table;
+    }
+
+    private Optional<TopicConfig> topic(String name) {
+        return client.find(
+                ref.address(),
+                new GetTopicConfig(name, null),
+                ResponseCode.TOPIC_NOT_EXIST,
+                body -> Json.read(
+                        name,
+                        body,
+                        json -> TopicConfigCodec.read(name, json, (member, value) -> value.skipChildren())));
     }
 
     public GroupTable groupTable() {

@@ -184,14 +184,10 @@ public final class GroupAdmin {
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
         GroupState state = GroupState.read(broker, selected);
         Set<GroupTopic> subscriptions = state.subscriptions();
-        Map<String, TopicConfig> topics = broker.topics();
-        Map<String, List<QueueRange>> ranges = client.map(
-                subscriptions.stream()
-                        .map(GroupTopic::topic)
-                        .distinct()
-                        .filter(topics::containsKey)
-                        .toList(),
-                topic -> broker.ranges(requireNonNull(topics.get(topic))));
+        Map<String, TopicConfig> topics =
+                broker.topics(subscriptions.stream().map(GroupTopic::topic).collect(Collectors.toSet()));
+        Map<String, List<QueueRange>> ranges =
+                client.map(topics.keySet(), topic -> broker.ranges(requireNonNull(topics.get(topic))));
         Map<String, List<QueueLag>> queuesByGroup = new HashMap<>();
         for (GroupTopic key : subscriptions) {
             List<QueueRange> queues = ranges.getOrDefault(key.topic(), List.of());
