@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.protocol.message.MessageId;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -209,6 +210,27 @@ class ApiTest {
 
             await().atMost(TestCluster.TIMEOUT).until(() -> !new Discovery(own.admin).isWriteStopped(draining));
             assertThat(client.get(path)).hasToString("{\"running\":false,\"status\":null,\"problem\":null}");
+        }
+    }
+
+    @Test
+    void drainFromElsewhereDoesNotInheritIgnoredTopics(@TempDir Path directory) throws Exception {
+        try (TestCluster own = new TestCluster(directory)) {
+            BrokerClient draining = own.startBroker("broker-a", Map.of());
+            own.createTopic("unread", 1);
+            TestCluster.send(draining, "unread", "nobody consumes this");
+            ApiClient client = new ApiClient(own.startConsole());
+            String path = "/brokers/broker-a/drain";
+            client.expect(200, "POST", path, "{'force':true,'ignoreTopics':['unread']}");
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> !client.get(path).get("running").asBoolean());
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> client.get(path).at("/status/safeToStop").asBoolean());
+
+            new StopWrite(draining).resume();
+            new FenceAdmin(own.admin).set("broker-a", null, "another drain", null);
+
+            assertThat(client.get(path).findValuesAsText("kind")).contains("unconsumed");
         }
     }
 

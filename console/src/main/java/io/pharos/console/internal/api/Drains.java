@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +56,11 @@ final class Drains implements AutoCloseable {
             @Nullable DrainStatus status,
             @Nullable String problem) {}
 
+    /** Valid as long as its fences are: after an undo from elsewhere, the next drain may ignore less. */
     private record Observer(
-            Snapshot<DrainStatus> status, @Nullable String problem) {}
+            Snapshot<DrainStatus> status,
+            Set<FenceAdmin.Fence> fences,
+            @Nullable String problem) {}
 
     Drains(AdminClient client) {
         this.client = client;
@@ -90,8 +95,12 @@ final class Drains implements AutoCloseable {
                     .computeIfPresent(broker.ref(), (ref, observer) -> observer.problem() == null ? null : observer);
             return new View(false, null, last == null ? null : last.problem());
         }
+        Set<FenceAdmin.Fence> fences = fencesOn(broker);
+        observers
+                .asMap()
+                .computeIfPresent(broker.ref(), (ref, known) -> known.fences().containsAll(fences) ? known : null);
         Observer observer = observers.get(
-                broker.ref(), ref -> observer(new Drain(new BrokerClient(client, ref), DEFAULT_OPTIONS), null));
+                broker.ref(), ref -> observer(new Drain(new BrokerClient(client, ref), DEFAULT_OPTIONS), fences, null));
         return new View(false, observer.status().get(), observer.problem());
     }
 
@@ -117,8 +126,15 @@ final class Drains implements AutoCloseable {
         }
     }
 
-    private Observer observer(Drain drain, @Nullable String problem) {
-        return new Observer(new Snapshot<>(client.clock(), Duration.ofSeconds(1), drain::inspect), problem);
+    private Observer observer(Drain drain, Set<FenceAdmin.Fence> fences, @Nullable String problem) {
+        return new Observer(new Snapshot<>(client.clock(), Duration.ofSeconds(1), drain::inspect), fences, problem);
+    }
+
+    private Set<FenceAdmin.Fence> fencesOn(BrokerClient broker) {
+        return new FenceAdmin(client)
+                .list(client.nameServers()).value().stream()
+                        .filter(fence -> fence.isOn(broker.name(), null))
+                        .collect(Collectors.toSet());
     }
 
     @Override
@@ -151,8 +167,13 @@ final class Drains implements AutoCloseable {
                         "drain ended broker=[{}] result=[{}]",
                         broker.name(),
                         problem == null ? "safe to stop" : problem);
-                observers.put(broker.ref(), observer(drain, problem));
-                running.remove(broker.name());
+                try {
+                    if (!thread.isInterrupted()) {
+                        observers.put(broker.ref(), observer(drain, fencesOn(broker), problem));
+                    }
+                } finally {
+                    running.remove(broker.name());
+                }
             }
         }
 
