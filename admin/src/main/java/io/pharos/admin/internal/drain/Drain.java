@@ -49,9 +49,10 @@ public final class Drain {
         this.options = options;
         stopWrite = new StopWrite(broker);
         producers = new ProducerWatch(broker.client().clock(), options.quietPeriod());
-        pending = new PendingMessages(broker);
+        ApacheTimerQueue apacheTimers = new ApacheTimerQueue(broker);
+        pending = new PendingMessages(broker, apacheTimers);
         backlog = new ConsumerBacklog(broker, options);
-        handover = new Handover(broker);
+        handover = new Handover(broker, apacheTimers);
     }
 
     /** Checks whether the drain may start. Changes nothing. */
@@ -141,7 +142,8 @@ public final class Drain {
             }
         }
         if (act && options.handover()) {
-            warnings.addAll(handover.run(snapshot, routes));
+            warnings.addAll(
+                    handover.run(snapshot, routes, producers.remainingQuiet().isEmpty()));
         }
         if (!snapshot.isReadOnly()) {
             blockers.add(Blocker.of(

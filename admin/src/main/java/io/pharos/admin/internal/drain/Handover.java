@@ -44,7 +44,10 @@ final class Handover {
     /** After this time the drain checks its deadline and reports progress. */
     private static final Duration TIME_SLICE = Duration.ofSeconds(3);
 
+    private static final int APACHE_TIMERS_PER_PAGE = 512;
+
     private final BrokerClient source;
+    private final ApacheTimerQueue apacheTimers;
     private final Clock clock;
     private final Map<BrokerClient, DelayLevels> targetLevels = new ConcurrentHashMap<>();
 
@@ -66,8 +69,9 @@ final class Handover {
     /** A copy, and the delay of its level; null if it has the original's due time. */
     private record Sent(Resender.Copy copy, @Nullable Duration delay) {}
 
-    Handover(BrokerClient source) {
+    Handover(BrokerClient source, ApacheTimerQueue apacheTimers) {
         this.source = source;
+        this.apacheTimers = apacheTimers;
         this.clock = source.client().clock();
     }
 
@@ -79,8 +83,13 @@ final class Handover {
         return (maxLateMillis.get() + 999) / 1000;
     }
 
-    /** Moves messages for one time slice, and returns why some levels are stuck. */
-    List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes) {
+    /**
+     * Moves messages for one time slice, and returns why some are stuck.
+     *
+     * @param producersGone whether the quiet period is over. Until then, a recall on Apache RocketMQ could also cancel a
+     *     message that was sent after the copy
+     */
+    List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes, boolean producersGone) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
         targetLevels.clear();
         targetTimerLimits.clear();
@@ -94,14 +103,88 @@ final class Handover {
                 }
             }
         }
-        if (snapshot.runtime().listsDeferred() && snapshot.runtime().stats().number("timerCongestNum") > 0) {
-            try {
+        try {
+            if (snapshot.runtime().listsDeferred() && snapshot.runtime().stats().number("timerCongestNum") > 0) {
                 moveTimers(snapshot.runtime().nowMillis(), routes, deadline);
-            } catch (AdminException failure) {
-                problems.add("handover of timed messages failed: " + failure.getMessage());
+            } else if (!snapshot.runtime().supportsDrain() && producersGone && apacheTimers.scan(snapshot) == 0) {
+                moveApacheTimers(snapshot, routes);
             }
+        } catch (AdminException failure) {
+            problems.add("handover of timed messages failed: " + failure.getMessage());
         }
         return problems;
+    }
+
+    private void moveApacheTimers(BrokerSnapshot snapshot, RouteSnapshot routes) {
+        long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
+        List<ApacheTimerQueue.Timer> timers =
+                new ArrayList<>(apacheTimers.dueAfter(snapshot.runtime().nowMillis() + MIN_DELAY.toMillis()));
+        if (!timers.isEmpty() && (snapshot.isReadOnly() || !snapshot.config().isTrue("timerWheelEnable"))) {
+            throw AdminException.rejected(source + " cannot store the recalls of the originals; set its"
+                    + " brokerPermission to 6 and timerWheelEnable to true, and run the drain again");
+        }
+        // So that timers without a target do not hold up the others.
+        Collections.shuffle(timers);
+        AtomicReference<@Nullable AdminException> failure = new AtomicReference<>();
+        for (int from = 0;
+                from < timers.size() && clock.monotonicNanos() - deadline < 0;
+                from += APACHE_TIMERS_PER_PAGE) {
+            source.client()
+                    .map(
+                            timers.subList(from, Math.min(timers.size(), from + APACHE_TIMERS_PER_PAGE)),
+                            timer -> attempt(() -> moveApacheTimer(timer, snapshot, routes), failure))
+                    .forEach((timer, done) -> {
+                        if (done) {
+                            apacheTimers.forget(timer);
+                        }
+                    });
+        }
+        throwIfSet(failure);
+    }
+
+    private void moveApacheTimer(ApacheTimerQueue.Timer timer, BrokerSnapshot snapshot, RouteSnapshot routes) {
+        List<MessageRecord> records = apacheTimers.read(timer);
+        if (records.stream().anyMatch(record -> ResourceNames.isSystemTopic(realTopic(record), source.ref()))) {
+            throw AdminException.rejected(
+                    "the timers of system topics, such as pop checkpoints, stay until they are due");
+        }
+        // Apache RocketMQ has rounded the time down.
+        long due = timer.dueMillis() + snapshot.config().number("timerPrecisionMs");
+        Duration remaining = Duration.ofMillis(due - snapshot.runtime().nowMillis());
+        records.stream().filter(this::needsCopy).forEach(record -> copyTimer(record, due, remaining, routes));
+        records.forEach(record -> apacheTimers.recall(timer, realTopic(record), snapshot.config()));
+        records.forEach(record -> copied.remove(record.physicalOffset()));
+    }
+
+    private void copyTimer(MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes) {
+        copy(record, dueMillis, remaining, routes, false);
+        moved.incrementAndGet();
+        copied.add(record.physicalOffset());
+    }
+
+    /** Returns whether a step succeeded. Keeps the first refusal, so that the other messages go on. */
+    private static boolean attempt(Runnable step, AtomicReference<@Nullable AdminException> failure) {
+        try {
+            step.run();
+            return true;
+        } catch (AdminException refused) {
+            if (refused.kind() == AdminException.Kind.UNREACHABLE) {
+                throw refused;
+            }
+            failure.compareAndSet(null, refused);
+            return false;
+        }
+    }
+
+    private static void throwIfSet(AtomicReference<@Nullable AdminException> failure) {
+        AdminException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    private static String realTopic(MessageRecord record) {
+        return requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
     }
 
     private void moveTimers(long nowMillis, RouteSnapshot routes, long deadlineNanos) {
@@ -122,16 +205,8 @@ final class Handover {
                                     .toList(),
                             timer -> {
                                 long due = timer.key().dueMillis();
-                                try {
-                                    copy(timer.record(), due, Duration.ofMillis(due - nowMillis), routes, false);
-                                    moved.incrementAndGet();
-                                    return copied.add(timer.record().physicalOffset());
-                                } catch (AdminException refused) {
-                                    if (refused.kind() == AdminException.Kind.UNREACHABLE) {
-                                        throw refused;
-                                    }
-                                    return failure.compareAndSet(null, refused);
-                                }
+                                Duration remaining = Duration.ofMillis(due - nowMillis);
+                                return attempt(() -> copyTimer(timer.record(), due, remaining, routes), failure);
                             });
             List<ListTimers.Timer> done =
                     page.stream().filter(timer -> !needsCopy(timer.record())).toList();
@@ -139,10 +214,7 @@ final class Handover {
                     new RemoveTimers(done.stream().map(ListTimers.Timer::key).toList()));
             done.forEach(timer -> copied.remove(timer.record().physicalOffset()));
         } while (!nextTimer.equals(TimerKey.FIRST) && clock.monotonicNanos() - deadlineNanos < 0);
-        AdminException first = failure.get();
-        if (first != null) {
-            throw first;
-        }
+        throwIfSet(failure);
     }
 
     private void moveLevel(DelayQueue queue, RouteSnapshot routes, long deadlineNanos) {
@@ -202,7 +274,7 @@ final class Handover {
 
     private Sent send(
             MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
-        String topic = requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
+        String topic = realTopic(record);
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
         Collections.rotate(candidates, (int) record.queueOffset());
         for (BrokerRef candidate : candidates) {

@@ -67,14 +67,15 @@ record NewMessages(Set<String> producers, boolean onlyDeliveries) {
                 && (record.sysFlag() & SysFlag.TRANSACTION) != SysFlag.PREPARED;
     }
 
-    /** Empty for retries, dead letters, due timers, rechecked transactions and the broker's own records. */
+    /** Empty for retries, dead letters, due timers, recalls, rechecked transactions and the broker's own records. */
     private static Optional<String> producerOf(MessageRecord record, BrokerRef broker) {
         Map<String, String> properties = MessageProperties.parse(record.properties());
         String topic = BrokerSnapshot.isStaging(record.topic())
                 ? properties.getOrDefault(MessageProperties.REAL_TOPIC, record.topic())
                 : record.topic();
-        boolean rewritten =
-                properties.containsKey("TIMER_DEQUEUE_MS") || properties.containsKey("TRANSACTION_CHECK_TIMES");
+        boolean rewritten = properties.containsKey(ApacheTimerQueue.RECALL)
+                || properties.containsKey("TIMER_DEQUEUE_MS")
+                || properties.containsKey("TRANSACTION_CHECK_TIMES");
         return rewritten || !ResourceNames.isUserTopic(topic, broker)
                 ? Optional.empty()
                 : Optional.of(record.bornHost().address() + " to " + topic);

@@ -22,9 +22,9 @@ final class PendingMessages {
     private final BrokerClient broker;
     private final PendingTimers timers;
 
-    PendingMessages(BrokerClient broker) {
+    PendingMessages(BrokerClient broker, ApacheTimerQueue apacheTimers) {
         this.broker = broker;
-        this.timers = new PendingTimers(broker);
+        this.timers = new PendingTimers(apacheTimers);
     }
 
     List<Blocker> find(BrokerSnapshot snapshot) {

@@ -13,6 +13,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,6 +32,8 @@ public final class Resender {
             MessageProperties.HALF,
             MessageProperties.TIMER_DUE,
             "TIMER_ROLL_TIMES",
+            "TIMER_ENQUEUE_MS",
+            "TIMER_DEQUEUE_MS",
             "__CRC32#");
 
     private Resender() {}
@@ -58,6 +61,30 @@ public final class Resender {
                 record,
                 Map.of(MessageProperties.TIMER_DELIVER_MILLIS, Long.toString(dueMillis)),
                 record.reconsumeTimes());
+    }
+
+    /** Stores a record that consists of its properties. */
+    public static void sendMarker(BrokerClient target, String topic, Map<String, String> properties) {
+        target.call(
+                new SendMessage(
+                        SendMessage.Form.SHORT,
+                        PRODUCER_GROUP,
+                        topic,
+                        ResourceNames.TEMPLATE_TOPIC,
+                        1,
+                        ANY_QUEUE,
+                        0,
+                        target.client().clock().wallMillis(),
+                        0,
+                        MessageProperties.format(properties),
+                        0,
+                        false,
+                        Integer.MAX_VALUE,
+                        false,
+                        ByteBuffer.wrap(new byte[1])),
+                ResponseCode.FLUSH_DISK_TIMEOUT,
+                ResponseCode.FLUSH_SLAVE_TIMEOUT,
+                ResponseCode.SLAVE_NOT_AVAILABLE);
     }
 
     private static Copy send(
