@@ -1,9 +1,9 @@
 package io.pharos.app;
 
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ServerKeys;
-import io.pharos.server.config.Settings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,6 +41,10 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         return port(brokerPort, node);
     }
 
+    int defaultGrpcPort(int node) {
+        return port(StandaloneGrpc.DEFAULT_PORT, node);
+    }
+
     String nameServers() {
         return all(this::nameServer);
     }
@@ -51,13 +55,16 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         Path store = folder(node).resolve("broker");
         Map<String, String> flags = new HashMap<>(cluster.flags());
         flags.put("listenPort", Integer.toString(brokerPort(node)));
-        flags.put("metricsPort", metricsPort(broker, node));
+        flags.put("metricsPort", optionalPort(broker.whole(ServerKeys.METRICS_PORT), node));
+        if (broker.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
+            flags.put("grpcServerPort", optionalPort(broker.whole(BrokerKeys.GRPC_SERVER_PORT), node));
+        }
         flags.put("storePathRootDir", store.toString());
         flags.put("storePathCommitLog", store.resolve("commitlog").toString());
         flags.put("enableControllerMode", "true");
         flags.put("controllerAddr", all(this::controller));
         flags.put(prefix + "listenPort", Integer.toString(port(nameServerPort, node)));
-        flags.put(prefix + "metricsPort", metricsPort(nameServer, node));
+        flags.put(prefix + "metricsPort", optionalPort(nameServer.whole(ServerKeys.METRICS_PORT), node));
         flags.put(prefix + "dataDir", folder(node).resolve("nameserver").toString());
         flags.put(prefix + "enableControllerInNamesrv", "true");
         flags.put(prefix + "controllerDLegerPeers", all(peer -> "n" + peer + "-" + controller(peer)));
@@ -66,8 +73,7 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         return new StandaloneConfig(cluster.file(), flags, folder(node));
     }
 
-    private static String metricsPort(Settings server, int node) {
-        int first = server.whole(ServerKeys.METRICS_PORT);
+    private static String optionalPort(int first, int node) {
         return Integer.toString(first > 0 ? port(first, node) : first);
     }
 

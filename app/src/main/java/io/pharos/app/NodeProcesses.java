@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class NodeProcesses {
     /** Tells a node to stop when its standard input closes, so that it never outlives this process. */
     static final String SUPERVISED = "--supervised";
 
+    /** Starts the line in which a node tells its gRPC endpoint. */
+    static final String GRPC_LINE = "gRPC endpoint: ";
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(200);
@@ -41,6 +45,7 @@ final class NodeProcesses {
     private final CommandLine line;
     private final List<String> arguments;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private final Map<Integer, String> grpcEndpoints = new HashMap<>();
     private volatile boolean stopping;
 
     NodeProcesses(NodeLayout layout, CommandLine line) {
@@ -134,6 +139,10 @@ final class NodeProcesses {
                         .orElse("it has ended");
                 throw new IOException("node " + node + ": " + cause + "; its log is " + log(node));
             }
+            for (String text :
+                    output.lines().filter(text -> text.startsWith(GRPC_LINE)).toList()) {
+                grpcEndpoints.put(node, text.substring(GRPC_LINE.length()));
+            }
             all &= output.contains("The broker[");
         }
         return all;
@@ -148,6 +157,7 @@ final class NodeProcesses {
                     .println(
                             "node " + node + "        pid " + process.pid() + "  name server " + layout.nameServer(node)
                                     + "  broker " + layout.host() + ":" + layout.brokerPort(node)
+                                    + "  gRPC " + grpcEndpoints.getOrDefault(node, "unknown")
                                     + (layout.brokerPort(node) == masterPort ? "  (master)" : ""));
             var unused = process.onExit()
                     .thenRunAsync(

@@ -57,7 +57,7 @@ final class StandaloneCluster {
      *
      * @param end ends the process after its standard input has closed; null to ignore standard input
      */
-    int runNode(StandaloneConfig configs, @Nullable IntConsumer end) throws InterruptedException {
+    int runNode(int node, StandaloneConfig configs, @Nullable IntConsumer end) throws InterruptedException {
         BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(layout.nameServers()));
         if (brokerConfig == null) {
             return ServerRun.FAILED;
@@ -74,6 +74,7 @@ final class StandaloneCluster {
             nameServer.close();
             return ServerRun.FAILED;
         }
+        line.getOut().println(NodeProcesses.GRPC_LINE + StandaloneGrpc.open(broker, layout.defaultGrpcPort(node)));
         line.getOut().println(NameServerCommand.booted(nameServer));
         line.getOut().println(BrokerCommand.booted(broker));
         line.getOut().println("This node has pid " + ProcessHandle.current().pid() + ".");

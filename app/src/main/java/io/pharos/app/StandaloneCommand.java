@@ -158,7 +158,7 @@ final class StandaloneCommand implements Callable<Integer> {
         StandaloneCluster cluster = new StandaloneCluster(layout, run, line);
         return node == null
                 ? cluster.runAll(nameServer, console)
-                : cluster.runNode(layout.configOf(node, configs, broker, nameServer), supervised ? end : null);
+                : cluster.runNode(node, layout.configOf(node, configs, broker, nameServer), supervised ? end : null);
     }
 
     private Map<String, String> flags(Path folder) {

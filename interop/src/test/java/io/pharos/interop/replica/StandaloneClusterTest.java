@@ -69,6 +69,7 @@ class StandaloneClusterTest {
         arguments.addAll(List.of("--port", Integer.toString(base), "--broker-port", Integer.toString(base + 34)));
         for (String setting : List.of(
                 "metricsPort=0",
+                "grpcServerPort=" + (base + 6),
                 "nameserver.metricsPort=0",
                 "mappedFileSizeCommitLog=16777216",
                 "leaveRelaySeconds=8",
@@ -101,6 +102,7 @@ class StandaloneClusterTest {
         Inspector.eventually("the greeting")
                 .until(() -> !cluster.isAlive() || output(cluster).contains("Ctrl-C"));
         assertThat(output(cluster)).contains("(master)", "console http://127.0.0.1:", nameServers);
+        assertThat(output(cluster)).contains("gRPC " + address(6), "gRPC " + address(16), "gRPC " + address(26));
         Pattern.compile("node \\d pid (\\d+)")
                 .matcher(output(cluster))
                 .results()
