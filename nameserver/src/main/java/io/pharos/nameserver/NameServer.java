@@ -81,7 +81,7 @@ public final class NameServer implements AutoCloseable {
     private final Probes probes;
     private final RemotingClient client;
     private final RemotingServer server;
-    private final @Nullable Controller controller;
+    private volatile @Nullable Controller controller;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     private NameServer(NameServerConfig config, DataFolder folder, Threads threads, Clock clock) throws IOException {
@@ -120,7 +120,6 @@ public final class NameServer implements AutoCloseable {
         probes = new Probes(connections, Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)));
         copy = newCopy(clock);
         boolean copying = restore();
-        Explaining explaining = new Explaining(fences, connections, access.rules());
         RequestTable table = NameServerRequestTable.of(
                 new Subjects(
                         routes,
@@ -129,12 +128,13 @@ public final class NameServer implements AutoCloseable {
                         watch,
                         new Fencing(fences, routes, noise),
                         fellows,
-                        explaining,
+                        new Explaining(fences, connections, access.rules()),
                         access.owners()),
                 new NameServerRequestTable.Pools(decoding::of, admin, watching),
                 metrics,
                 access.rules()::gate,
-                noise);
+                noise,
+                this::lacksQuorum);
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
                 .listener(connections)
@@ -143,6 +143,11 @@ public final class NameServer implements AutoCloseable {
                 .start();
         controller = startController(clock);
         begin(copying, clock);
+    }
+
+    private boolean lacksQuorum() {
+        Controller current = controller;
+        return current != null && !current.knowsLeader();
     }
 
     private @Nullable Controller startController(Clock clock) throws IOException {
@@ -266,8 +271,9 @@ public final class NameServer implements AutoCloseable {
             return;
         }
         vitals.stopping();
-        if (controller != null) {
-            controller.close();
+        Controller current = controller;
+        if (current != null) {
+            current.close();
         }
         if (config.get(NameServerKeys.ROUTE_COPY)) {
             copier.execute(copy::saveIfChanged);

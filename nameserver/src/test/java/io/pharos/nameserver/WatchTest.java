@@ -20,6 +20,7 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a watching client hears over a real socket, whatever the reason of a change. */
 class WatchTest {
@@ -67,6 +70,30 @@ class WatchTest {
 
             rig.closeClient();
             assertThat(client.next().state()).isEqualTo(RouteStates.State.ABSENT);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void watchersLearnWhetherTheControllerHasAQuorum(boolean hasQuorum) throws Exception {
+        String peers = "n0-127.0.0.1:" + TestPorts.reserve()
+                + (hasQuorum ? "" : ";n1-127.0.0.1:" + TestPorts.reserve() + ";n2-127.0.0.1:" + TestPorts.reserve());
+        try (NameServerRig rig = new NameServerRig(
+                        folder,
+                        "enableControllerInNamesrv",
+                        "true",
+                        "controllerDLegerPeers",
+                        peers,
+                        "controllerDLegerSelfId",
+                        "n0",
+                        "controllerRaftPortOffset",
+                        "1");
+                Client client = new Client()) {
+            String server = rig.start().address();
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(client.call(server, watch()).ext().get(WatchRoutes.NO_QUORUM))
+                                    .isEqualTo(hasQuorum ? null : "true"));
         }
     }
 

@@ -30,6 +30,12 @@ final class NameServers {
         nextRound();
     }
 
+    /** Makes another one the current one. */
+    void moveTo(String address) {
+        at = addresses.indexOf(address);
+        nextRound();
+    }
+
     /** It is not there. */
     void failed(String address) {
         leave(address);

@@ -17,11 +17,13 @@ import io.pharos.protocol.route.WatchList;
 import io.pharos.remoting.Connection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -217,6 +219,9 @@ public final class RouteWatcher implements AutoCloseable {
         private boolean asked;
         private boolean watching;
         private boolean probing;
+        /** Other name servers that have yet to say whether they have a quorum. */
+        private final Set<String> compared = new HashSet<>();
+
         private int rounds;
 
         Session(String address, boolean polls) {
@@ -263,8 +268,38 @@ public final class RouteWatcher implements AutoCloseable {
                             over.close();
                             lostUnlessGone(String.valueOf(failure));
                             RouteWatcher.this.probe();
+                        } else {
+                            checkQuorum(response);
                         }
                     }));
+        }
+
+        /** A name server on the minority side of a partition keeps listing the old master, so one with a quorum is better. */
+        private void checkQuorum(Command response) {
+            if (response.ext().get(WatchRoutes.NO_QUORUM) == null) {
+                return;
+            }
+            for (String other : settings.nameServers()) {
+                if (session == this && !other.equals(address) && compared.add(other)) {
+                    CompletableFuture<Command> unused = connector
+                            .connect(other)
+                            .thenCompose(to ->
+                                    to.call(settings.outgoing(WatchRoutes.of(new WatchList(Map.of()))), PROBE_TIMEOUT))
+                            .whenComplete((theirs, failure) -> locked(() -> moveIfQuorum(other, theirs)));
+                }
+            }
+        }
+
+        private void moveIfQuorum(String other, @Nullable Command theirs) {
+            compared.remove(other);
+            if (theirs != null
+                    && theirs.code() == ResponseCode.SUCCESS
+                    && theirs.ext().get(WatchRoutes.NO_QUORUM) == null) {
+                LOG.info("leaving a name server without a controller quorum address=[{}] next=[{}]", address, other);
+                end();
+                servers.moveTo(other);
+                begin(other, false);
+            }
         }
 
         void lost(String why) {
@@ -316,6 +351,7 @@ public final class RouteWatcher implements AutoCloseable {
                         servers.works();
                         keepAlive();
                     }
+                    checkQuorum(answer);
                 }
                 case ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.GO_AWAY ->
                     lost("code " + answer.code());
@@ -339,6 +375,7 @@ public final class RouteWatcher implements AutoCloseable {
                     () -> locked(() -> call(WatchRoutes.of(new WatchList(Map.of())), answer -> {
                         if (answer.code() == ResponseCode.SUCCESS) {
                             keepAlive();
+                            checkQuorum(answer);
                         } else {
                             lost("code " + answer.code());
                         }

@@ -6,6 +6,7 @@ import io.pharos.protocol.extension.RouteChanged;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -51,6 +52,7 @@ final class FakeServer {
 
     final List<String> requests = new ArrayList<>();
     Mood mood = Mood.WATCHABLE;
+    boolean noQuorum;
     private final String run;
     private final Scheduler scheduler;
     private final RoutePushes pushes;
@@ -163,7 +165,7 @@ final class FakeServer {
         from.watched.addAll(topics.keySet());
         List<byte[]> entries = new ArrayList<>();
         topics.forEach((topic, held) -> entries.add(entry(topic, held.orElse(null))));
-        return Reply.ok(body(entries));
+        return Reply.ok(noQuorum ? ExtFields.of(WatchRoutes.NO_QUORUM, "true") : ExtFields.EMPTY, body(entries));
     }
 
     private static WatchList list(ByteBuffer body) {

@@ -172,6 +172,38 @@ class RouteWatcherTest {
     }
 
     @Test
+    void aServerWithoutAQuorumIsLeftOnlyForOneThatHasIt() {
+        first.set("orders", "old");
+        second.set("orders", "new");
+        RouteWatcher watcher = watcher(first, second);
+        watcher.watch("orders");
+        first.noQuorum = true;
+        second.noQuorum = true;
+        watcher.probe();
+        second.mood = FakeServer.Mood.DOWN;
+        watcher.probe();
+        first.change("orders", "still watched");
+        assertThat(news()).containsExactly("orders old", "orders still watched");
+
+        second.mood = FakeServer.Mood.WATCHABLE;
+        second.noQuorum = false;
+        watcher.probe();
+        first.change("orders", "ignored");
+        assertThat(news()).containsExactly("orders new");
+    }
+
+    @Test
+    void aNewClientDoesNotStayAtAServerWithoutAQuorum() {
+        first.set("orders", "old");
+        first.noQuorum = true;
+        second.set("orders", "new");
+
+        watcher(first, second).watch("orders");
+
+        assertThat(news()).endsWith("orders new");
+    }
+
+    @Test
     void aServerThatIsBusyOrDownIsPassedOver() {
         first.mood = FakeServer.Mood.BUSY;
         RouteWatcher watcher = watcher(first, second);

@@ -206,6 +206,11 @@ public final class Controller implements AutoCloseable {
                 .handle((response, failure) -> failure instanceof IOException && !closed);
     }
 
+    /** False on the minority side of a partition, and during an election. */
+    public boolean knowsLeader() {
+        return leader() != null;
+    }
+
     private @Nullable String leader() {
         RaftNode node = formation.node();
         return node == null ? null : node.leader();

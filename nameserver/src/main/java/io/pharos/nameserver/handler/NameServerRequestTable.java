@@ -48,6 +48,7 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.config.ConfigStore;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,17 @@ public final class NameServerRequestTable {
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
             LogLimiter noise) {
+        return of(subjects, pools, registrations, gates, noise, () -> false);
+    }
+
+    /** The same for a name server that may host a controller. */
+    public static RequestTable of(
+            Subjects subjects,
+            Pools pools,
+            RegistrationObserver registrations,
+            Function<RequestSpec<?>, @Nullable Gate> gates,
+            LogLimiter noise,
+            BooleanSupplier lacksQuorum) {
         Routes routes = subjects.routes();
         KvStore kv = subjects.kv();
         ConfigStore<LiveSettings> config = subjects.config();
@@ -108,7 +120,7 @@ public final class NameServerRequestTable {
         FenceHandlers fences = new FenceHandlers(subjects.fencing());
         FellowHandlers others = new FellowHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
-        WatchHandlers watches = new WatchHandlers(subjects.watch());
+        WatchHandlers watches = new WatchHandlers(subjects.watch(), lacksQuorum);
         return RequestTable.builder()
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(

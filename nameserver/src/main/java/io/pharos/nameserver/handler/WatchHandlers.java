@@ -3,29 +3,36 @@ package io.pharos.nameserver.handler;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.route.WatchList;
 import io.pharos.remoting.Exchange;
+import java.util.function.BooleanSupplier;
 
 /** The two requests of route watch. Long lists take their time. */
 final class WatchHandlers {
     private final RouteWatch watch;
+    private final BooleanSupplier lacksQuorum;
 
-    WatchHandlers(RouteWatch watch) {
+    WatchHandlers(RouteWatch watch, BooleanSupplier lacksQuorum) {
         this.watch = watch;
+        this.lacksQuorum = lacksQuorum;
     }
 
     Reply watch(WatchRoutes request, Exchange exchange) {
         WatchList list = WatchList.decode(request.body(), watch.maxTopics(), watch::tooManyTopics);
-        return Reply.ok(watch.watch(
-                exchange.connection(),
-                list,
-                topic -> QueryHandlers.query(
-                        topic,
-                        request.acceptStandardJsonOnly(),
-                        request.zoneMode(),
-                        request.zoneName(),
-                        exchange.command().version())));
+        ExtFields ext = lacksQuorum.getAsBoolean() ? ExtFields.of(WatchRoutes.NO_QUORUM, "true") : ExtFields.EMPTY;
+        return Reply.ok(
+                ext,
+                watch.watch(
+                        exchange.connection(),
+                        list,
+                        topic -> QueryHandlers.query(
+                                topic,
+                                request.acceptStandardJsonOnly(),
+                                request.zoneMode(),
+                                request.zoneName(),
+                                exchange.command().version())));
     }
 
     Reply unwatch(UnwatchRoutes request, Exchange exchange) {

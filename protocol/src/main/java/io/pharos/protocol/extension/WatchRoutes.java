@@ -27,6 +27,9 @@ public record WatchRoutes(
     /** Wire identity. */
     public static final RequestSpec<WatchRoutes> SPEC = new RequestSpec<>(31_010, "WATCH_ROUTES", WatchRoutes::decode);
 
+    /** An ext field of the response: the name server's controller has no leader, so its routes may name a deposed master. */
+    public static final String NO_QUORUM = "noQuorum";
+
     /** Of topics, in standard JSON and without a zone. */
     public static WatchRoutes of(WatchList topics) {
         return new WatchRoutes(true, false, null, ByteBuffer.wrap(topics.encode()));
