@@ -69,7 +69,7 @@ final class StandaloneCluster {
         if (nameServer == null) {
             return ServerRun.FAILED;
         }
-        Broker broker = run.start(BrokerCommand.SERVER, () -> Broker.start(brokerConfig, Clock.system()));
+        Broker broker = run.start(BrokerCommand.SERVER, () -> BrokerCommand.start(brokerConfig));
         if (broker == null) {
             nameServer.close();
             return ServerRun.FAILED;
