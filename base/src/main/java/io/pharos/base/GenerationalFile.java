@@ -2,6 +2,8 @@ package io.pharos.base;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -10,11 +12,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +111,40 @@ public final class GenerationalFile {
      * @throws IOException names the file and the reason
      */
     public void write(byte[] content) throws IOException {
+        writeGeneration(generation -> {
+            if (plainValidity == null) {
+                replace(generation, seal(content));
+            } else {
+                writeWithPlain(content, generation);
+            }
+        });
+    }
+
+    /** As {@link #write}, without holding the content in memory. Only for a sealed file. */
+    public void writeStreamed(FileOps.Content content) throws IOException {
+        requireSealed();
+        writeGeneration(generation -> {
+            Path temporary = folder.resolve(generation.getFileName() + ".tmp");
+            CountingChecksum sum = new CountingChecksum();
+            ops.streamAndSync(
+                    temporary,
+                    out -> {
+                        out.write(sum.header());
+                        content.writeTo(new CheckedOutputStream(out, sum));
+                    },
+                    sum::header);
+            ops.rename(temporary, generation);
+            ops.syncFolder(folder);
+        });
+    }
+
+    private void requireSealed() {
+        if (plainValidity != null) {
+            throw new IllegalStateException("only a sealed file can be streamed: " + file);
+        }
+    }
+
+    private void writeGeneration(GenerationWriter writer) throws IOException {
         synchronized (lock) {
             try {
                 ops.createFolders(folder);
@@ -117,12 +156,7 @@ public final class GenerationalFile {
                 }
                 dropOldGenerations();
                 newest++;
-                Path generation = folder.resolve(name + ".gen-" + newest);
-                if (plainValidity == null) {
-                    replace(generation, seal(content));
-                } else {
-                    writeWithPlain(content, generation);
-                }
+                writer.write(folder.resolve(name + ".gen-" + newest));
             } catch (IOException failure) {
                 throw new IOException("cannot write " + file + ": " + reason(failure), failure);
             }
@@ -136,16 +170,41 @@ public final class GenerationalFile {
      * @throws IOException when the folder or a file cannot be read or renamed at all; names the file and the reason
      */
     public Loaded load() throws IOException {
+        return find(true);
+    }
+
+    /**
+     * As {@link #load}, but leaves {@link Loaded#content} empty. Pass {@link Loaded#source} to {@link #openContent}. Only
+     * for a sealed file.
+     */
+    public Loaded verify() throws IOException {
+        requireSealed();
+        return find(false);
+    }
+
+    /** Opens the content of a generation that {@link #verify} has found. */
+    public InputStream openContent(Path generation) throws IOException {
+        InputStream in = ops.open(generation);
+        try {
+            readHeader(in);
+            return in;
+        } catch (IOException failure) {
+            in.close();
+            throw failure;
+        }
+    }
+
+    private Loaded find(boolean withContent) throws IOException {
         synchronized (lock) {
             List<String> problems = new ArrayList<>();
             try {
                 Optional<Loaded> plain = plainValidity == null ? Optional.empty() : loadPlain(plainValidity, problems);
-                Optional<Loaded> generation = loadGeneration(problems);
+                Optional<Loaded> generation = withContent ? loadGeneration(problems) : verifyGeneration(problems);
                 if (!problems.isEmpty()) {
                     ops.syncFolder(folder);
                 }
                 Loaded found = plain.or(() -> generation).orElse(Loaded.NOTHING);
-                return new Loaded(found.content, found.source, problems, found.content == null && isAnySetAside());
+                return new Loaded(found.content, found.source, problems, found.source == null && isAnySetAside());
             } catch (IOException failure) {
                 throw new IOException(
                         "cannot read " + file + ": " + reason(failure) + "; make it readable or move it away", failure);
@@ -178,6 +237,37 @@ public final class GenerationalFile {
             setAside(generation.path, "its checksum does not match, length=" + sealed.length, problems);
         }
         return Optional.empty();
+    }
+
+    private Optional<Loaded> verifyGeneration(List<String> problems) throws IOException {
+        for (Generation generation : generations()) {
+            newest = Math.max(newest, generation.number);
+            CountingChecksum sum = new CountingChecksum();
+            Matcher header;
+            try (InputStream in = ops.open(generation.path)) {
+                header = HEADER.matcher(readHeader(in));
+                in.transferTo(new CheckedOutputStream(OutputStream.nullOutputStream(), sum));
+            }
+            if (header.matches()
+                    && Long.parseLong(header.group(2)) == sum.length
+                    && Long.parseLong(header.group(1), 16) == sum.getValue()) {
+                return Optional.of(new Loaded(null, generation.path, List.of(), false));
+            }
+            setAside(generation.path, "its checksum does not match, length=" + sum.length, problems);
+        }
+        return Optional.empty();
+    }
+
+    /** The first line, without its end; empty if it has none. */
+    private static String readHeader(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= 0 && line.length() < MAX_HEADER_BYTES; next = in.read()) {
+            if (next == '\n') {
+                return line.toString();
+            }
+            line.append((char) next);
+        }
+        return "";
     }
 
     /** As the operations do, but a failure names the file, which that of a folder in its place does not. */
@@ -294,6 +384,47 @@ public final class GenerationalFile {
     }
 
     private record Generation(long number, Path path) {}
+
+    @FunctionalInterface
+    private interface GenerationWriter {
+        void write(Path generation) throws IOException;
+    }
+
+    /** The checksum and length of streamed content. */
+    private static final class CountingChecksum implements Checksum {
+        private final CRC32C crc = new CRC32C();
+        private long length;
+
+        /** Always of one size, so that it can overwrite its placeholder. */
+        byte[] header() {
+            return (String.format(Locale.ROOT, "pharos-generation 1 crc32c=%08x length=%010d", getValue(), length)
+                            + '\n')
+                    .getBytes(StandardCharsets.US_ASCII);
+        }
+
+        @Override
+        public void update(int value) {
+            crc.update(value);
+            length++;
+        }
+
+        @Override
+        public void update(byte[] bytes, int offset, int count) {
+            crc.update(bytes, offset, count);
+            length += count;
+        }
+
+        @Override
+        public long getValue() {
+            return crc.getValue();
+        }
+
+        @Override
+        public void reset() {
+            crc.reset();
+            length = 0;
+        }
+    }
 
     /** What {@link #load} found. Immutable, but for the array, which the receiver owns. */
     public static final class Loaded {

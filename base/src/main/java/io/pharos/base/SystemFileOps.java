@@ -1,18 +1,26 @@
 package io.pharos.base;
 
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** {@link FileOps} on the default file system. */
 enum SystemFileOps implements FileOps {
     INSTANCE;
+
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     @Override
     public byte[] read(Path file) throws IOException {
@@ -27,6 +35,25 @@ enum SystemFileOps implements FileOps {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public InputStream open(Path file) throws IOException {
+        return new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    }
+
+    @Override
+    public void streamAndSync(Path file, Content content, Supplier<byte[]> header) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+            content.writeTo(out);
+            out.flush();
+            channel.position(0);
+            out.write(header.get());
+            out.flush();
             channel.force(true);
         }
     }

@@ -5,16 +5,19 @@ import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.broker.state.internal.Components.Slot;
 import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,35 +70,37 @@ public final class Snapshots {
 
     /** Restores each component, and returns the offset to replay from. */
     long restore() throws IOException {
-        byte[] checkpoint = load(CHECKPOINT).content().orElse(null);
+        byte[] checkpoint = logged(file(CHECKPOINT).load()).content().orElse(null);
         long unchangedTo = checkpoint == null ? 0 : ByteBuffer.wrap(checkpoint).getLong();
         long from = log.end();
         for (Slot slot : components.all()) {
             String name = slot.component.name();
-            GenerationalFile.Loaded loaded = load(name);
+            GenerationalFile.Loaded loaded = logged(file(name).verify());
             if (loaded.isLost()) {
                 throw new IOException("the snapshot " + directory.resolve(name) + " is corrupt; restore it, start with"
                         + " an empty store as a slave, or delete its files to start without this state");
             }
-            byte[] content = loaded.content().orElse(null);
-            if (content == null) {
+            Path source = loaded.source().orElse(null);
+            if (source == null) {
                 slot.from = log.end();
                 slot.dirty = true;
                 missing = true;
+                slot.component.restore(null);
             } else {
-                long offset = ByteBuffer.wrap(content).getLong();
-                // The checkpoint does not describe an older generation.
-                slot.from = loaded.problems().isEmpty() ? Math.max(offset, unchangedTo) : offset;
+                try (DataInputStream in = new DataInputStream(file(name).openContent(source))) {
+                    long offset = in.readLong();
+                    // The checkpoint does not describe an older generation.
+                    slot.from = loaded.problems().isEmpty() ? Math.max(offset, unchangedTo) : offset;
+                    slot.component.restoreFrom(in);
+                }
             }
-            slot.component.restore(content == null ? null : Arrays.copyOfRange(content, Long.BYTES, content.length));
             from = Math.min(from, slot.from);
         }
         replayFrom = from;
         return from;
     }
 
-    private GenerationalFile.Loaded load(String name) throws IOException {
-        GenerationalFile.Loaded loaded = file(name).load();
+    private static GenerationalFile.Loaded logged(GenerationalFile.Loaded loaded) {
         loaded.problems().forEach(problem -> LOG.error("snapshot is corrupt problem=[{}]", problem));
         return loaded;
     }
@@ -160,10 +165,13 @@ public final class Snapshots {
             log.flush();
             for (Map.Entry<Slot, Captured> entry : captured.entrySet()) {
                 Captured state = entry.getValue();
-                file(entry.getKey().component.name()).write(content(state.offset, state.snapshot.encode()));
+                file(entry.getKey().component.name()).writeStreamed(out -> {
+                    out.write(bytesOf(state.offset));
+                    state.snapshot.writeTo(out);
+                });
                 state.snapshot.stored();
             }
-            file(CHECKPOINT).write(content(offset, new byte[0]));
+            file(CHECKPOINT).write(bytesOf(offset));
         } catch (IOException | RuntimeException failure) {
             captured.keySet().forEach(slot -> slot.dirty = true);
             throw failure;
@@ -173,11 +181,8 @@ public final class Snapshots {
 
     private record Captured(long offset, StateComponent.Snapshot snapshot) {}
 
-    private static byte[] content(long offset, byte[] state) {
-        return ByteBuffer.allocate(Long.BYTES + state.length)
-                .putLong(offset)
-                .put(state)
-                .array();
+    private static byte[] bytesOf(long offset) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
     }
 
     /** Writes all state into a directory, for another replica, and returns its log offset. */
@@ -191,7 +196,9 @@ public final class Snapshots {
             }
         }
         for (Map.Entry<String, StateComponent.Snapshot> entry : captured.entrySet()) {
-            Files.write(target.resolve(entry.getKey()), entry.getValue().encode());
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target.resolve(entry.getKey())))) {
+                entry.getValue().writeTo(out);
+            }
         }
         return offset;
     }
@@ -200,20 +207,18 @@ public final class Snapshots {
     public synchronized void install(Path source, long offset) throws IOException {
         synchronized (components) {
             for (Slot slot : components.all()) {
-                byte[] state = read(source.resolve(slot.component.name()));
-                if (state == null) {
-                    slot.component.restore(null);
+                Path file = source.resolve(slot.component.name());
+                if (Files.exists(file)) {
+                    try (InputStream state = new BufferedInputStream(Files.newInputStream(file))) {
+                        slot.component.installFrom(state, source);
+                    }
                 } else {
-                    slot.component.install(state, source);
+                    slot.component.restore(null);
                 }
                 slot.from = offset;
                 slot.dirty = true;
             }
         }
         write();
-    }
-
-    private static byte @Nullable [] read(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllBytes(file) : null;
     }
 }

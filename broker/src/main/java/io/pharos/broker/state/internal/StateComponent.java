@@ -1,7 +1,11 @@
 package io.pharos.broker.state.internal;
 
+import io.pharos.base.FileOps;
 import io.pharos.protocol.message.MessageRecord;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,11 @@ public interface StateComponent {
      * @param snapshot null if the store has none; the component then receives the records after the log's current end
      */
     void restore(byte @Nullable [] snapshot) throws IOException;
+
+    /** As {@link #restore}. A component with large state overrides it. */
+    default void restoreFrom(InputStream snapshot) throws IOException {
+        restore(snapshot.readAllBytes());
+    }
 
     /** Captures the state. No record is applied meanwhile, so leave slow work to the result. */
     Snapshot snapshot() throws IOException;
@@ -56,10 +65,37 @@ public interface StateComponent {
         restore(snapshot);
     }
 
+    /** As {@link #install}. A component with large state overrides it. */
+    default void installFrom(InputStream snapshot, Path directory) throws IOException {
+        install(snapshot.readAllBytes(), directory);
+    }
+
     /** The state at one log offset. Its methods run while later records are applied. */
     @FunctionalInterface
     interface Snapshot {
         byte[] encode() throws IOException;
+
+        /** Writes the bytes of {@link #encode}. */
+        default void writeTo(OutputStream out) throws IOException {
+            out.write(encode());
+        }
+
+        /** A snapshot that is written without holding its bytes in memory. */
+        static Snapshot streamed(FileOps.Content content) {
+            return new Snapshot() {
+                @Override
+                public byte[] encode() throws IOException {
+                    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                    content.writeTo(bytes);
+                    return bytes.toByteArray();
+                }
+
+                @Override
+                public void writeTo(OutputStream out) throws IOException {
+                    content.writeTo(out);
+                }
+            };
+        }
 
         /** Called once the snapshot is durable. */
         default void stored() throws IOException {}
