@@ -8,12 +8,17 @@ import io.pharos.broker.client.MembersFile;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.LiveSettings;
+import io.pharos.broker.config.internal.GroupSettings;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.handler.ConfigHandlers;
 import io.pharos.broker.handler.MessageHandlers;
+import io.pharos.broker.offset.internal.ConfirmedCommits;
 import io.pharos.broker.registration.BrokerState;
 import io.pharos.broker.registration.Farewell;
+import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.stats.Statistics;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingServer;
@@ -71,6 +76,7 @@ public final class Broker implements AutoCloseable {
     private final MembersFile members;
     private final NameServers nameServers;
     private final Replication replication;
+    private final GroupSettings groupSettings;
     private final RemotingServer server;
 
     /** {@link #server}, for what may happen while it starts. */
@@ -117,6 +123,10 @@ public final class Broker implements AutoCloseable {
         pop = new PopSetup(config, files, messaging, threads, noise);
         frontEnds = new FrontEnds(() -> this.config, files, threads, access, clients.clients(), nameServers, listening);
         replication = new Replication(() -> this.config, files, nameServers, access, threads);
+        groupSettings = new GroupSettings(
+                settings, files.state(), threads.keeping(), replication.context.peers(), this::electedMaster);
+        files.state().register(groupSettings);
+        files.role().register(groupSettings);
         try {
             server = listen(requestTable(settings, statistics, access, noise).build(), settings, statistics, noise);
         } catch (IOException | RuntimeException failure) {
@@ -134,12 +144,13 @@ public final class Broker implements AutoCloseable {
     private RemotingServer listen(
             RequestTable table, ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise)
             throws IOException {
-        files.recover();
-        replication.prepare(table, noise);
-        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
-        // Before the first request: an update that is answered has its effect.
+        // Before the replay, which may change settings.
         settings.onChange(live -> reconfigure(config.updated(settings.current())));
         settings.onChange(this::changed);
+        files.recover();
+        groupSettings.enforceOrLog();
+        replication.prepare(table, noise);
+        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
         return RemotingServer.builder(RemotingSetup.of(config), table, threads.clock(), threads.timer())
                 .name("broker")
                 .secondPort(config.whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
@@ -147,6 +158,12 @@ public final class Broker implements AutoCloseable {
                 .listener((connection, cause) -> replication.connectionClosed(connection))
                 .observer(threads.metrics().and(statistics.sendTimes()))
                 .start();
+    }
+
+    /** The master's address, if this broker is a slave that knows it. */
+    private @Nullable String electedMaster() {
+        ReplicationStatus status = replication.status();
+        return status.master() ? null : status.masterAddress();
     }
 
     private boolean storeRefusesMessages() {
@@ -173,13 +190,18 @@ public final class Broker implements AutoCloseable {
                 creation,
                 threads,
                 noise);
-        new ConfigHandlers(settings, nameServers::announced).enter(table, threads.admin());
+        new ConfigHandlers(settings, groupSettings, nameServers::announced).enter(table, threads.admin());
         new MessageHandlers(files.store(), () -> config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
                 .enter(table, threads.admin());
         nameServers.enter(table);
         pop.enter(table, () -> config, clients, statistics, frontEnds.cluster());
         frontEnds.enter(table);
         replication.enter(table);
+        if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
+            table.intercept(
+                    UpdateConsumerOffset.SPEC.code(),
+                    new ConfirmedCommits(files.offsets().replicated(), threads.keeping(), threads.timer()));
+        }
         return table.behind(creation::gate);
     }
 

@@ -133,10 +133,17 @@ record BrokerFiles(
         return this;
     }
 
-    /** A master deletes the queues where it serves the request, so that the state thread does not wait for the disk. */
+    /**
+     * A master deletes the queues where it serves the request, so that the state thread does not wait for the disk. If that
+     * request has timed out, the master acts like a slave.
+     */
     private void topicDeleted(String topic, long offset) {
         state.topicDeleted(topic, offset);
-        if (!role.isMaster() && store.begun(topic) < offset) {
+        if (topics.claimDeletion(topic) && role.isMaster()) {
+            return;
+        }
+        offsets.replicated().forgetTopic(topic);
+        if (store.begun(topic) < offset) {
             try {
                 store.deleteQueuesBefore(topic, offset);
             } catch (IOException failure) {

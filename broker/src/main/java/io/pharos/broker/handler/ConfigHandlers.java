@@ -3,6 +3,7 @@ package io.pharos.broker.handler;
 import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.GroupSettings;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
@@ -10,6 +11,7 @@ import io.pharos.protocol.route.DataVersion;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Who;
+import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows and updates the configuration. Who must act on a change hears of it from the {@link ConfigStore}. */
 public final class ConfigHandlers {
     private final ConfigStore<?> config;
+    private final Updater updater;
     private final Supplier<CompletionStage<@Nullable Void>> announced;
 
     /**
@@ -30,7 +33,19 @@ public final class ConfigHandlers {
      * @param announced completes when the name servers know of the changes so far; updates are answered then
      */
     public ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> announced) {
+        this(config, config::update, announced);
+    }
+
+    /** Creates the handlers of a broker that shares its settings with its group. Not part of the public API. */
+    public ConfigHandlers(
+            ConfigStore<?> config, GroupSettings group, Supplier<CompletionStage<@Nullable Void>> announced) {
+        this(config, group::update, announced);
+    }
+
+    private ConfigHandlers(
+            ConfigStore<?> config, Updater updater, Supplier<CompletionStage<@Nullable Void>> announced) {
         this.config = config;
+        this.updater = updater;
         this.announced = announced;
     }
 
@@ -44,6 +59,10 @@ public final class ConfigHandlers {
                 .on(admin, UpdateBrokerConfig.SPEC, this::update);
     }
 
+    private interface Updater {
+        void update(String properties, Who who, Map<String, ConfigKey<?>> aliases);
+    }
+
     private Reply show() {
         DataVersion version = new DataVersion(0, 0, config.updates());
         byte[] lines = config.current().printed().getBytes(StandardCharsets.UTF_8);
@@ -52,7 +71,7 @@ public final class ConfigHandlers {
 
     private CompletionStage<Reply> update(UpdateBrokerConfig request, Exchange exchange) {
         // Apache RocketMQ advertises an updated listenPort without rebinding, and container set-ups rely on that.
-        config.update(
+        updater.update(
                 StandardCharsets.UTF_8.decode(request.body().duplicate()).toString(),
                 Who.of(exchange),
                 Map.of(ServerKeys.LISTEN_PORT.name(), BrokerKeys.ADVERTISED_PORT));

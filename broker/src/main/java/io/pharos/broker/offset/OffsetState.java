@@ -13,17 +13,20 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consumer offsets as commit log records. A master changes its table first and logs the changed entries afterwards, so it
- * does not apply its own records. The snapshot is {@code consumerOffset.json} and the keys of a slave's local commits.
+ * Consumer offsets as commit log records. A master stores consumers' commits in its table first and logs them afterwards, so
+ * it does not apply those records. An operator's change takes effect when its record is confirmed, even after its request has
+ * timed out. The snapshot is {@code consumerOffset.json} and the keys of the commits that only this replica may have.
  */
 final class OffsetState implements StateComponent, MasterService, ReplicatedOffsets {
     static final int DELETE_TOPIC = 2;
@@ -39,6 +42,13 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     private final ProgressTable table;
     private final ChangeLog log;
     private final Set<GroupTopic> local = ConcurrentHashMap.newKeySet();
+
+    /** A master's appended commits, with the offset at which they are confirmed. */
+    private final Map<GroupTopic, Long> unconfirmed = new ConcurrentHashMap<>();
+
+    /** What a master does when it applies the record of an operator's change. */
+    private final Map<ByteBuffer, Runnable> onApply = new ConcurrentHashMap<>();
+
     private volatile boolean master;
 
     OffsetState(Offsets offsets, ProgressTable table, StateLog state) {
@@ -59,10 +69,60 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     @Override
     public void stop() {
         master = false;
+        onApply.clear();
+        // The next master may never get these commits from the log, so they are forwarded to it.
+        local.addAll(unreplicated());
+        unconfirmed.clear();
+        if (!local.isEmpty()) {
+            log.changedLocally();
+        }
+    }
+
+    private Set<GroupTopic> unreplicated() {
+        Set<GroupTopic> keys = new HashSet<>(offsets.unnoted());
+        forgetConfirmed();
+        keys.addAll(unconfirmed.keySet());
+        return keys;
+    }
+
+    private void forgetConfirmed() {
+        long confirmed = log.confirmed();
+        unconfirmed.values().removeIf(end -> end <= confirmed);
+    }
+
+    @Override
+    public boolean isMaster() {
+        return master;
+    }
+
+    @Override
+    public CompletableFuture<Void> replicate() {
+        return offsets.tryNote() && master && log.isWritable()
+                ? log.applied()
+                : CompletableFuture.failedFuture(new IOException("the commit log accepts no offsets"));
+    }
+
+    @Override
+    public void forgetTopic(String topic) {
+        if (table.removeTopic(topic)) {
+            offsets.applied();
+            log.changedLocally();
+        }
     }
 
     /** Appends the current state of entries without waiting; false if the log refused them. */
     boolean offer(List<GroupTopic> keys) {
+        forgetConfirmed();
+        keys.forEach(key -> unconfirmed.put(key, Long.MAX_VALUE));
+        boolean appended = append(keys);
+        long end = log.end();
+        if (appended) {
+            keys.forEach(key -> unconfirmed.put(key, end));
+        }
+        return appended;
+    }
+
+    private boolean append(List<GroupTopic> keys) {
         int from = 0;
         int count = 0;
         for (int i = 0; i < keys.size(); i++) {
@@ -81,21 +141,28 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
         return true;
     }
 
-    void commit(ConsumerOffsets entries, Runnable onFailure) throws IOException {
-        try {
-            log.commit(TableChange.encode(REPLACEMENT, List.of(), entries.encode()));
-        } catch (IOException | RuntimeException failure) {
-            onFailure.run();
-            throw failure;
-        }
+    /** Logs replaced entries. {@code change} makes the same change in this master's table. */
+    void commit(ConsumerOffsets entries, Runnable change) throws IOException {
+        commit(TableChange.encode(REPLACEMENT, List.of(), entries.encode()), change);
     }
 
-    void commitDeletion(int kind, String name) {
+    void commitDeletion(int kind, String name, Runnable change) {
         try {
-            log.commit(TableChange.encode(kind, List.of(name), new byte[0]));
+            commit(TableChange.encode(kind, List.of(name), new byte[0]), change);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    private void commit(byte[] record, Runnable change) throws IOException {
+        ByteBuffer key = ByteBuffer.wrap(record);
+        // An equal change that has timed out may still wait for its record.
+        boolean first = onApply.putIfAbsent(key, change) == null;
+        log.commit(record, () -> {
+            if (first) {
+                onApply.remove(key);
+            }
+        });
     }
 
     /** Records a changed entry if the broker is a slave; false on a master. */
@@ -161,13 +228,22 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
             } catch (UncheckedIOException failure) {
                 throw failure.getCause();
             }
-            return TableChange.encode(0, local.stream().map(GroupTopic::key).toList(), new byte[0]);
+            Set<GroupTopic> keys = new HashSet<>(local);
+            if (master) {
+                keys.addAll(unreplicated());
+            }
+            return TableChange.encode(0, keys.stream().map(GroupTopic::key).toList(), new byte[0]);
         };
     }
 
     @Override
     public void apply(ByteBuffer record, long offset) {
         if (master) {
+            Runnable own = onApply.isEmpty() ? null : onApply.remove(record);
+            if (own != null) {
+                own.run();
+                offsets.applied();
+            }
             return;
         }
         TableChange change = TableChange.decode(record);
@@ -212,6 +288,7 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     @Override
     public void install(byte[] snapshot, Path directory) {
         local.clear();
+        unconfirmed.clear();
         table.clear();
         merge(ConsumerOffsets.decode(ByteBuffer.wrap(snapshot)), true);
     }

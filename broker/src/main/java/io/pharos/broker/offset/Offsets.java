@@ -378,26 +378,33 @@ public final class Offsets {
      * @throws UncheckedIOException when it could not be stored, which {@link #persist} will try again
      */
     public void deleteTopic(String topic) {
+        // The slaves remove these offsets with the topic, so they go even if the record is refused.
+        if (table.removeTopic(topic)) {
+            changed = true;
+        }
         delete(() -> table.removeTopic(topic), OffsetState.DELETE_TOPIC, topic);
     }
 
-    /** Forgets a group, in all topics; as {@link #deleteTopic}. */
+    /** Forgets a group, in all topics; as {@link #deleteTopic}. With a log, its offsets stay if the record is refused. */
     public void deleteGroup(String group) {
         pop.forget(group, null);
         delete(() -> table.removeGroup(group), OffsetState.DELETE_GROUP, group);
     }
 
     private void delete(BooleanSupplier removal, int kind, String name) {
-        synchronized (writing) {
+        Runnable change = () -> {
             if (removal.getAsBoolean()) {
                 changed = true;
             }
+        };
+        synchronized (writing) {
             // Also when nothing is left of it here: whoever deletes it again does so because the disk did not take it.
             OffsetState logged = state;
             if (logged == null) {
+                change.run();
                 persist();
             } else {
-                logged.commitDeletion(kind, name);
+                logged.commitDeletion(kind, name, change);
             }
         }
     }
@@ -454,17 +461,28 @@ public final class Offsets {
      * until the next one.
      */
     public void note() {
-        if (unnoted.isEmpty()) {
-            return;
+        if (!unnoted.isEmpty()) {
+            var unused = tryNote();
         }
+    }
+
+    /** As {@link #note}, and waits for a concurrent call. False if the changes were refused. */
+    boolean tryNote() {
         synchronized (writing) {
             List<GroupTopic> keys = List.copyOf(unnoted);
             keys.forEach(unnoted::remove);
             OffsetState logged = state;
-            if (!(logged == null ? file.append(table.collect(keys, DataVersion.NONE)) : logged.offer(keys))) {
-                unnoted.addAll(keys);
+            if (keys.isEmpty()
+                    || (logged == null ? file.append(table.collect(keys, DataVersion.NONE)) : logged.offer(keys))) {
+                return true;
             }
+            unnoted.addAll(keys);
+            return false;
         }
+    }
+
+    Set<GroupTopic> unnoted() {
+        return unnoted;
     }
 
     /** Writes the table with changes in it, and makes them in memory when they are on disk. */
@@ -487,14 +505,18 @@ public final class Offsets {
                 resets.put(key.key(), preview.resets());
             });
             resets.values().removeIf(Map::isEmpty);
+            Runnable change = () -> changes.forEach((key, queues) -> taking.take(table.enter(key), queues));
             try {
                 ConsumerOffsets next = new ConsumerOffsets(now.dataVersion(), offsets, resets);
                 if (logged == null) {
                     file.write(next);
+                    change.run();
                 } else {
-                    // If the record is confirmed only after a refusal, a later one must take it back on the slaves.
-                    logged.commit(next, () -> unnoted.addAll(changes.keySet()));
-                    changed = true;
+                    logged.commit(next, () -> {
+                        change.run();
+                        // Commits that were logged while the record waited would undo it on the slaves.
+                        unnoted.addAll(changes.keySet());
+                    });
                 }
             } catch (IOException failure) {
                 LOG.error("offsets not stored what=[{}]", what, failure);
@@ -502,7 +524,6 @@ public final class Offsets {
                         ResponseCode.SYSTEM_ERROR,
                         what + " refused: it could not be stored, see the log of the broker; nothing has changed");
             }
-            changes.forEach((key, queues) -> taking.take(table.enter(key), queues));
         }
     }
 

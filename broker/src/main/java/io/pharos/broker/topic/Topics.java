@@ -63,6 +63,7 @@ public final class Topics {
     /** When topics lost their write permission, in monotonic nanoseconds. */
     private final Map<String, Long> readOnlySince = new ConcurrentHashMap<>();
 
+    private final Set<String> awaitedDeletions = ConcurrentHashMap.newKeySet();
     private volatile boolean autoCreate;
     private volatile @Nullable ChangeLog changeLog;
     private final TopicState state;
@@ -450,10 +451,33 @@ public final class Topics {
             TopicConfig before = find(topic);
             // Slaves must also delete the queues of a topic that is no longer in the table.
             if (before != null || changeLog != null) {
-                store("topic[" + Quoted.bounded(topic) + "]", Map.of(), () -> write(Map.of(), List.of(topic)));
+                store("topic[" + Quoted.bounded(topic) + "]", Map.of(), () -> writeDeletion(topic));
             }
             return before;
         }
+    }
+
+    private void writeDeletion(String topic) throws IOException {
+        awaitedDeletions.add(topic);
+        try {
+            write(Map.of(), List.of(topic));
+        } catch (RequestFailed unconfirmed) {
+            // If the record was applied in the same moment, the caller must still delete the rest.
+            if (awaitedDeletions.remove(topic)) {
+                throw unconfirmed;
+            }
+        } finally {
+            awaitedDeletions.remove(topic);
+        }
+    }
+
+    /**
+     * Called when a deletion is applied. Not part of the public API.
+     *
+     * @return whether a caller of {@link #delete} still waits, and will delete the topic's queues and offsets
+     */
+    public boolean claimDeletion(String topic) {
+        return awaitedDeletions.remove(topic);
     }
 
     private void changed(String topic) {

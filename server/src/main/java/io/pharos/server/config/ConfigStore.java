@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ public final class ConfigStore<L> {
 
     private final GenerationalFile file;
     private final List<String> damage;
+    private final Settings base;
     private final KeyCatalog catalog;
     private final Set<String> blackList;
     private final Function<Settings, L> view;
@@ -51,6 +53,9 @@ public final class ConfigStore<L> {
 
     /** Whether somebody could not do what follows from the configuration in force. Guarded by {@link #updating}. */
     private boolean unfinished;
+
+    /** Whether adopted settings are missing from the file. Guarded by {@link #updating}. */
+    private boolean unsaved;
 
     private final List<Consumer<L>> listeners = new CopyOnWriteArrayList<>();
     private volatile State<L> state;
@@ -64,6 +69,7 @@ public final class ConfigStore<L> {
             LogLimiter noise) {
         this.file = file;
         this.damage = List.copyOf(damage);
+        this.base = base;
         this.catalog = base.catalog();
         this.blackList = base.names(ServerKeys.BLACK_LIST);
         this.view = view;
@@ -150,6 +156,20 @@ public final class ConfigStore<L> {
 
     /** Like {@link #update(String, Who)}, with names that stand for another key at run time. */
     public void update(String properties, Who who, Map<String, ConfigKey<?>> aliases) {
+        update(properties, who, aliases, key -> false, lines -> {});
+    }
+
+    /**
+     * Like {@link #update(String, Who, Map)}, for a server that shares keys with others.
+     *
+     * @param share gets the valid entries of shared keys as lines, for {@link #adopt}. If it throws, no other key changes
+     */
+    public void update(
+            String properties,
+            Who who,
+            Map<String, ConfigKey<?>> aliases,
+            Predicate<ConfigKey<?>> isShared,
+            Consumer<String> share) {
         String peer = who.peer();
         Map<String, String> entries;
         try {
@@ -165,9 +185,19 @@ public final class ConfigStore<L> {
                 entries.putIfAbsent(key.name(), value);
             }
         });
+        Settings before = state.settings();
+        Map<ConfigKey<?>, Object> shared = new HashMap<>(new ConfigUpdate(entries, before, view).accepted());
+        shared.keySet().removeIf(isShared.negate());
+        if (!shared.isEmpty()) {
+            // Outside the lock, because another thread may adopt the lines meanwhile.
+            share.accept(lines(shared));
+            audit(shared, before, who);
+        }
         synchronized (updating) {
             ConfigUpdate update = new ConfigUpdate(entries, state.settings(), view);
-            apply(update.accepted(), who);
+            Map<ConfigKey<?>, Object> own = new HashMap<>(update.accepted());
+            own.keySet().removeIf(isShared);
+            apply(own, who);
             String failure = update.failure();
             if (failure != null) {
                 throw refused(peer, ResponseCode.SYSTEM_ERROR, failure);
@@ -175,24 +205,79 @@ public final class ConfigStore<L> {
         }
     }
 
+    /**
+     * Puts lines in force that were decided elsewhere. Invalid entries are logged and skipped. A listener's failure is
+     * logged, and reported by {@link #requireFollowed}.
+     *
+     * @param discarded keys whose earlier updates no longer apply
+     * @throws IOException if the settings are in force but not on disk; the next call writes them again
+     */
+    public void adopt(String properties, Predicate<ConfigKey<?>> discarded) throws IOException {
+        synchronized (updating) {
+            Map<ConfigKey<?>, Object> next = new HashMap<>(overlay);
+            next.keySet().removeIf(discarded);
+            ConfigUpdate update = new ConfigUpdate(SettingsReader.properties(properties), base.with(next), view);
+            if (update.failure() != null) {
+                LOG.error("shared settings not adopted in full reason=[{}]", update.failure());
+            }
+            next.putAll(update.accepted());
+            if (!next.equals(overlay)) {
+                state = State.of(base.with(next), view, state.updates() + 1);
+                overlay.clear();
+                overlay.putAll(next);
+                unsaved = true;
+                LOG.info("shared settings adopted values=[{}]", update.accepted());
+                try {
+                    tell(state.live());
+                } catch (RequestFailed failure) {
+                    LOG.error("shared settings not followed in full reason=[{}]", failure.remark());
+                }
+            }
+            if (unsaved) {
+                file.write(encode(overlay));
+                unsaved = false;
+            }
+        }
+    }
+
+    /**
+     * Notifies the listeners again if one of them has failed.
+     *
+     * @throws RequestFailed if one fails again
+     */
+    public void requireFollowed() {
+        synchronized (updating) {
+            if (unfinished) {
+                tell(state.live());
+            }
+        }
+    }
+
+    /** The run-time updates of some keys, as lines for {@link #adopt}. */
+    public String overrides(Predicate<ConfigKey<?>> selected) {
+        synchronized (updating) {
+            Map<ConfigKey<?>, Object> values = new HashMap<>(overlay);
+            values.keySet().removeIf(selected.negate());
+            return lines(values);
+        }
+    }
+
+    private static void audit(Map<ConfigKey<?>, Object> changes, Settings before, Who who) {
+        changes.forEach((key, value) -> Audit.changed(
+                "config updated", key.name(), who, String.valueOf(before.get(key)), String.valueOf(value)));
+    }
+
     private void apply(Map<ConfigKey<?>, Object> changes, Who who) {
         Map<ConfigKey<?>, Object> changed = new HashMap<>(overlay);
         changed.putAll(changes);
         if (changed.equals(overlay)) {
-            if (unfinished) {
-                tell(state.live());
-            }
+            requireFollowed();
             return;
         }
         State<L> before = state;
         State<L> after = State.of(before.settings().with(changes), view, before.updates() + 1);
         store(changed, who.peer());
-        changes.forEach((key, value) -> Audit.changed(
-                "config updated",
-                key.name(),
-                who,
-                String.valueOf(before.settings().get(key)),
-                String.valueOf(value)));
+        audit(changes, before.settings(), who);
         overlay.putAll(changes);
         state = after;
         tell(after.live());
@@ -271,9 +356,13 @@ public final class ConfigStore<L> {
     }
 
     private static byte[] encode(Map<ConfigKey<?>, Object> overlay) {
+        return lines(overlay).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String lines(Map<ConfigKey<?>, Object> overlay) {
         Map<String, Object> sorted = new TreeMap<>();
         overlay.forEach((key, value) -> sorted.put(key.name(), value));
-        return Settings.lines(sorted).getBytes(StandardCharsets.UTF_8);
+        return Settings.lines(sorted);
     }
 
     /**

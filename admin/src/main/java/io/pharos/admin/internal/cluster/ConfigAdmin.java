@@ -4,6 +4,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.namesrv.GetNamesrvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.Objects;
 
 /** Reads and changes the configuration of running servers. */
 public final class ConfigAdmin {
+    private static final String NAME_SERVERS_KEY = "namesrvAddr";
+
     private final AdminClient client;
     private final Discovery discovery;
 
@@ -38,8 +41,19 @@ public final class ConfigAdmin {
         return discovery.change(current, (broker, before) -> {
             requireKnown(changes.keySet(), before.values().keySet());
             broker.updateConfig(changes);
+            setNameServersOnSlaves(broker, changes);
             return verify(changes, before, broker.config());
         });
+    }
+
+    /** A group does not replicate this key, and a slave that kept the old list would be unknown once it is the master. */
+    private void setNameServersOnSlaves(BrokerClient broker, Map<String, String> changes) {
+        String addresses = changes.get(NAME_SERVERS_KEY);
+        if (addresses != null) {
+            for (String slave : broker.ref().slaves()) {
+                client.call(slave, new UpdateBrokerConfig(KeyValues.encode(Map.of(NAME_SERVERS_KEY, addresses))));
+            }
+        }
     }
 
     public List<Outcome> setOnNameServers(Map<String, String> changes) {

@@ -86,7 +86,7 @@ public final class StopWrite {
         return outcomes;
     }
 
-    /** The permission is not replicated. A drained master that became a slave would reject sends after its election. */
+    /** Apache RocketMQ and older replicas do not replicate the permission, and would reject sends after their election. */
     private String resumeSlave(String address) {
         BrokerClient slave =
                 new BrokerClient(client, new BrokerRef(broker.ref().cluster(), broker.name(), address, List.of()));

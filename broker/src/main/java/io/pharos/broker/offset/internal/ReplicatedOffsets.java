@@ -3,6 +3,7 @@ package io.pharos.broker.offset.internal;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Consumer offsets on a slave, where consumers commit while the master is down. Thread-safe. */
 public interface ReplicatedOffsets {
@@ -16,4 +17,13 @@ public interface ReplicatedOffsets {
 
     /** The master has these offsets now. */
     void forwarded(LocalCommit commit);
+
+    /** Whether commits go into this broker's log. */
+    boolean isMaster();
+
+    /** Appends the commits so far, and completes once they are confirmed. Fails if the log refuses them. May block. */
+    CompletableFuture<Void> replicate();
+
+    /** Removes the offsets of a deleted topic without a record. */
+    void forgetTopic(String topic);
 }

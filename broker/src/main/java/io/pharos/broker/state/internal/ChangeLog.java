@@ -6,9 +6,11 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** The state records of one component, for callers that may block. Thread-safe. */
 public final class ChangeLog {
@@ -32,17 +34,24 @@ public final class ChangeLog {
     /**
      * Appends a change, and waits until it is confirmed, applied and flushed.
      *
-     * @throws RequestFailed 14 if the broker is no master, or its disk or its replicas did not accept the change
+     * @throws RequestFailed 14 if the broker is no master, or its disk or its replicas did not accept the change. A change
+     *     that was appended may still be applied later
      */
     public void commit(byte[] change) throws IOException {
+        commit(change, () -> {});
+    }
+
+    /** As {@link #commit(byte[])}. {@code notAppended} runs if the change will never be applied. */
+    public void commit(byte[] change, Runnable notAppended) throws IOException {
         try {
             state.commit(component, change).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (StoreRefused refused) {
-            throw refusal(refused);
+            notAppended.run();
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "change not stored: " + refused.getMessage());
         } catch (ExecutionException failure) {
-            throw refusal(failure.getCause() == null ? failure : failure.getCause());
+            throw unconfirmed((failure.getCause() == null ? failure : failure.getCause()).getMessage());
         } catch (TimeoutException slow) {
-            throw new IOException("the change was not confirmed within " + TIMEOUT.toSeconds() + " s", slow);
+            throw unconfirmed("no confirmation within " + TIMEOUT.toSeconds() + " s");
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for the commit log", stop);
@@ -51,8 +60,25 @@ public final class ChangeLog {
         state.snapshots().writeSoon();
     }
 
-    private static RequestFailed refusal(Throwable cause) {
-        return new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "change not stored: " + cause.getMessage());
+    private static RequestFailed unconfirmed(@Nullable String reason) {
+        return new RequestFailed(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "change not confirmed; it may still take effect, on all replicas or on none: " + reason);
+    }
+
+    /** The end of the commit log. */
+    public long end() {
+        return store.log().end();
+    }
+
+    /** The offset up to which the commit log is confirmed. */
+    public long confirmed() {
+        return store.log().confirmed();
+    }
+
+    /** Completes once all records that are in the log now are confirmed and applied. */
+    public CompletableFuture<Void> applied() {
+        return state.applied();
     }
 
     /** Appends a change without waiting; false if the log refused it. */
