@@ -17,6 +17,7 @@ import io.pharos.broker.offset.internal.ConfirmedCommits;
 import io.pharos.broker.registration.BrokerState;
 import io.pharos.broker.registration.Farewell;
 import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.replication.internal.SlaveProofs;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.route.Permission;
@@ -124,7 +125,7 @@ public final class Broker implements AutoCloseable {
         frontEnds = new FrontEnds(() -> this.config, files, threads, access, clients.clients(), nameServers, listening);
         replication = new Replication(() -> this.config, files, nameServers, access, threads);
         groupSettings = new GroupSettings(
-                settings, files.state(), threads.keeping(), replication.context.peers(), this::electedMaster);
+                settings, files.state(), threads.keeping(), replication.context.peers(), this::masterAddress);
         files.state().register(groupSettings);
         files.role().register(groupSettings);
         try {
@@ -161,7 +162,7 @@ public final class Broker implements AutoCloseable {
     }
 
     /** The master's address, if this broker is a slave that knows it. */
-    private @Nullable String electedMaster() {
+    private @Nullable String masterAddress() {
         ReplicationStatus status = replication.status();
         return status.master() ? null : status.masterAddress();
     }
@@ -196,6 +197,9 @@ public final class Broker implements AutoCloseable {
         nameServers.enter(table);
         pop.enter(table, () -> config, clients, statistics, frontEnds.cluster());
         frontEnds.enter(table);
+        SlaveProofs proofs = new SlaveProofs(replication.context, this::masterAddress);
+        proofs.enter(table);
+        replication.admission.verifyWith(proofs);
         replication.enter(table);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
             table.intercept(

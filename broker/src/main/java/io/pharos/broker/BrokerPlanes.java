@@ -61,6 +61,7 @@ import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.protocol.internal.replication.ReplicaProof;
 import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
 import io.pharos.server.access.Plane;
 import io.pharos.server.access.Planes;
@@ -140,6 +141,7 @@ final class BrokerPlanes {
             OpenReplication.SPEC,
             FetchLog.SPEC,
             FetchSnapshot.SPEC,
+            ReplicaProof.SPEC,
             RelayRequest.SPEC);
 
     static final Planes ALL =

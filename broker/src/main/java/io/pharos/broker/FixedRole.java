@@ -18,6 +18,8 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.ha.internal.HaListener;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -33,6 +35,9 @@ final class FixedRole implements RoleMode {
     private static final Duration CATCH_UP = Duration.ofSeconds(3);
     private static final long STATUS_NANOS = Duration.ofMillis(40).toNanos();
 
+    /** Apache RocketMQ's slaves connect again every 5 s. */
+    private static final Duration REFUSAL_MEMORY = Duration.ofSeconds(12);
+
     private final Replication replication;
     private final BrokerConfig config;
     private final BrokerFiles files;
@@ -41,6 +46,8 @@ final class FixedRole implements RoleMode {
     private final @Nullable FixedSlave slave;
     private volatile ReplicationStatus masterStatus;
     private long statusNanos;
+    private long refusals;
+    private boolean refusing;
     private @Nullable HaListener listener;
 
     FixedRole(Replication replication) {
@@ -65,6 +72,7 @@ final class FixedRole implements RoleMode {
         if (slave == null) {
             replication.snapshots.abandon();
             files.state().lead();
+            replication.admission.onRefusal(host -> replication.context.execute(() -> refused(host)));
             replication.sender.start(0, List.of(), this::slavesChanged);
             slavesChanged();
             files.becomeMaster();
@@ -78,6 +86,25 @@ final class FixedRole implements RoleMode {
         table.onEventLoop(RelayRequest.SPEC, (request, exchange) -> {
             throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "this broker is not in controller mode");
         });
+    }
+
+    private void refused(String host) {
+        long number = ++refusals;
+        if (!refusing) {
+            LOG.warn("replication refused; if the caller is a slave, add it to haAllow host=[{}]", host);
+        }
+        setRefusing(host);
+        replication.context.later(REFUSAL_MEMORY, () -> {
+            if (number == refusals) {
+                setRefusing(null);
+            }
+        });
+    }
+
+    private void setRefusing(@Nullable String host) {
+        refusing = host != null;
+        acks.refusing(host);
+        slavesChanged();
     }
 
     private void slavesChanged() {
@@ -106,7 +133,7 @@ final class FixedRole implements RoleMode {
         int configured = config.whole(ReplicationKeys.HA_LISTEN_PORT);
         int port = configured > 0 ? configured : config.whole(ServerKeys.LISTEN_PORT) + 1;
         try {
-            listener = new HaListener(config.get(ServerKeys.BIND_ADDRESS), port);
+            listener = new HaListener(haBindAddress(), port);
         } catch (IOException | IllegalArgumentException taken) {
             LOG.warn("Apache RocketMQ slaves cannot connect reason=[{}]", taken.getMessage());
             return null;
@@ -117,6 +144,21 @@ final class FixedRole implements RoleMode {
         listener.start(Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)), master::serve);
         String host = config.get(ReplicationKeys.BROKER_IP2);
         return (host.isBlank() ? config.get(BrokerKeys.BROKER_IP1) : host) + ":" + port;
+    }
+
+    /** A broker that is bound to the clients' network still serves its slaves on that of {@code brokerIP2}. */
+    private String haBindAddress() {
+        String bind = config.get(ServerKeys.BIND_ADDRESS);
+        String second = config.get(ReplicationKeys.BROKER_IP2);
+        if (second.isBlank() || second.equals(config.get(BrokerKeys.BROKER_IP1))) {
+            return bind;
+        }
+        try {
+            boolean local = NetworkInterface.getByInetAddress(InetAddress.getByName(second)) != null;
+            return local && !InetAddress.getByName(bind).isAnyLocalAddress() ? second : bind;
+        } catch (IOException onlyKnownToSlaves) {
+            return bind;
+        }
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Forwards a loopback port like a NAT gateway, and can stall like a cut network. */
 final class PortMapper implements AutoCloseable {
@@ -15,7 +14,6 @@ final class PortMapper implements AutoCloseable {
 
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final AtomicInteger connections = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
 
     /** Forwards to a port of 127.0.0.1, where connections arrive from {@code source}. */
@@ -37,7 +35,6 @@ final class PortMapper implements AutoCloseable {
         try {
             Socket inner = new Socket("127.0.0.1", target, InetAddress.getByName(source), 0);
             sockets.add(inner);
-            connections.incrementAndGet();
             spawn(() -> copy(outer, inner));
             spawn(() -> copy(inner, outer));
         } catch (IOException refused) {
@@ -66,10 +63,6 @@ final class PortMapper implements AutoCloseable {
 
     int port() {
         return listener.getLocalPort();
-    }
-
-    int connections() {
-        return connections.get();
     }
 
     void stall() {

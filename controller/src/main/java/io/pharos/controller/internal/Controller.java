@@ -24,6 +24,7 @@ import io.pharos.remoting.RemotingServer;
 import io.pharos.remoting.RemotingServerConfig;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
+import io.pharos.remoting.access.AddressList;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.RemotingSetup;
 import io.pharos.server.ServerMetrics;
@@ -46,9 +47,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class Controller implements AutoCloseable {
             Plane.OPERATOR, Set.of(ElectMaster.SPEC, RemoveReplicas.SPEC)));
 
     private final Voters voters;
+    private final AddressList allowed;
     private final ControllerState state = new ControllerState();
     private final EventLoop loop = new EventLoop("controller");
     private final EventLoop forming = new EventLoop("controller-formation");
@@ -85,6 +87,7 @@ public final class Controller implements AutoCloseable {
      */
     public Controller(Settings config, Path directory, ServerMetrics metrics, Clock clock) throws IOException {
         voters = Voters.of(config);
+        allowed = AddressList.parse(config.get(ControllerKeys.PEER_ALLOW));
         elector = new Elector(new RaftStore(), this::execute, clock, this::refusesConnections);
         try {
             Path root = config.get(ControllerKeys.STORE_PATH).isEmpty()
@@ -96,14 +99,16 @@ public final class Controller implements AutoCloseable {
             AccessSetup access = AccessSetup.of(config, PLANES, clock, forming);
             client = new RemotingClient("controller", RemotingSetup.ofClient(config), clock, loop);
             opened.push(client);
-            PeerFilter filter = new PeerFilter(voters, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
+            PeerFilter filter =
+                    new PeerFilter(voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
             Path raft = root.resolve("ratis");
             formation = new Formation(
                     voters,
                     raft,
                     new RemotingPeers(client, access.peerCredential()),
                     how -> new RaftNode(
-                            voters, how, raft, bind, new RatisStateMachine(state, () -> execute(this::tick)), filter));
+                            voters, how, raft, bind, new RatisStateMachine(state, () -> execute(this::tick)), filter),
+                    clock);
             opened.push(listen(config, access, clock));
         } catch (IOException | RuntimeException failure) {
             forming.close();
@@ -132,12 +137,7 @@ public final class Controller implements AutoCloseable {
 
     private RemotingServer listen(Settings config, AccessSetup access, Clock clock) throws IOException {
         RequestTable table = RequestTable.builder()
-                .on(
-                        loop,
-                        ReplicaHeartbeat.SPEC,
-                        (request, exchange) -> elector.heartbeat(
-                                        request, exchange.connection().id())
-                                .thenApply(answer -> Reply.ok(answer.encode())))
+                .on(loop, ReplicaHeartbeat.SPEC, this::heartbeat)
                 .beyondRates(ReplicaHeartbeat.SPEC)
                 .on(loop, ElectMaster.SPEC, this::elect)
                 .on(loop, RemoveReplicas.SPEC, this::remove)
@@ -173,11 +173,27 @@ public final class Controller implements AutoCloseable {
         }
     }
 
+    /** Each response names all voters, so that a broker needs only one address. */
+    private CompletionStage<Reply> heartbeat(ReplicaHeartbeat request, Exchange exchange) {
+        ExtFields peers = ExtFields.of("peers", voters.peers());
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(
+                        same -> elector.heartbeat(same, exchange.connection().id()))
+                .thenApply(answer -> Reply.ok(peers, answer.encode()))
+                .exceptionally(failure -> {
+                    if (failure.getCause() instanceof RequestFailed refusal
+                            && refusal.code() == ReplicaHeartbeat.NOT_LEADER) {
+                        return new Reply(refusal.code(), refusal.remark(), peers, Command.NO_BODY);
+                    }
+                    throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+                });
+    }
+
     private void form() {
         if (!closed) {
-            boolean member = formation.step();
+            formation.stepIfDue();
             if (!closed) {
-                forming.schedule(member ? CHECK_PERIOD : FORMING_PERIOD, this::form);
+                forming.schedule(FORMING_PERIOD, this::form);
             }
         }
     }
@@ -253,12 +269,14 @@ public final class Controller implements AutoCloseable {
 
     private CompletionStage<Reply> voter(VoterRequest request, Exchange exchange) {
         String address = voters.addresses().get(request.voter());
-        if (address == null || !exchange.connection().comesFrom(PeerHosts.of(List.of(address)))) {
+        if (address == null
+                || !(exchange.connection().comesFrom(allowed)
+                        || exchange.connection().comesFrom(PeerHosts.of(List.of(address))))) {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     "the peer lists disagree: " + voters.self() + " has no " + Quoted.bounded(request.voter()) + " at "
                             + Quoted.bounded(exchange.connection().host())
-                            + "; give all the same controllerDLegerPeers");
+                            + "; give all the same controllerDLegerPeers, or behind NAT add that address to controllerPeerAllow");
         }
         if (request.operation() == VoterRequest.Operation.STATUS) {
             return CompletableFuture.completedFuture(Reply.ok(formation.status().encode()));
@@ -285,7 +303,10 @@ public final class Controller implements AutoCloseable {
 
         @Override
         public CompletableFuture<Void> propose(GroupState next) {
-            return Objects.requireNonNull(formation.node(), "node").propose(next);
+            RaftNode node = formation.node();
+            return node == null
+                    ? CompletableFuture.failedFuture(new IOException("the controller's Raft log has failed"))
+                    : node.propose(next);
         }
     }
 

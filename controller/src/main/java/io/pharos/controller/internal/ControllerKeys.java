@@ -1,11 +1,12 @@
 package io.pharos.controller.internal;
 
+import io.pharos.remoting.access.AddressList;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigKey.Use;
 import io.pharos.server.config.Settings;
 import java.util.List;
 
-/** The name server's keys for its controller. All but {@code controllerRaftPortOffset} are Apache RocketMQ's. */
+/** The name server's keys for its controller. All but {@code controllerRaftPortOffset} and {@code controllerPeerAllow} are Apache RocketMQ's. */
 public final class ControllerKeys {
     public static final ConfigKey<String> GROUP =
             ConfigKey.text("controllerDLegerGroup", "group1", Use.START, "Name of the controllers' Raft group.");
@@ -28,12 +29,24 @@ public final class ControllerKeys {
             Use.START,
             "Each controller's Raft port is its port in controllerDLegerPeers plus this.");
 
-    public static final List<ConfigKey<?>> ALL = List.of(GROUP, PEERS, SELF_ID, STORE_PATH, RAFT_PORT_OFFSET);
+    public static final ConfigKey<String> PEER_ALLOW = ConfigKey.text(
+            "controllerPeerAllow",
+            "",
+            Use.START,
+            "Addresses and networks that the other controllers connect from, if they differ from controllerDLegerPeers.");
+
+    public static final List<ConfigKey<?>> ALL =
+            List.of(GROUP, PEERS, SELF_ID, STORE_PATH, RAFT_PORT_OFFSET, PEER_ALLOW);
 
     private ControllerKeys() {}
 
     /** What keeps a controller from starting with these settings, a sentence each. */
     public static List<String> problems(Settings config) {
+        try {
+            var unused = AddressList.parse(config.get(PEER_ALLOW));
+        } catch (IllegalArgumentException invalid) {
+            return List.of(PEER_ALLOW + ": " + invalid.getMessage());
+        }
         try {
             var unused = Voters.of(config);
             return List.of();

@@ -1,5 +1,6 @@
 package io.pharos.controller.internal;
 
+import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
@@ -30,6 +31,9 @@ import org.slf4j.event.Level;
 final class Formation {
     private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(10);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+    private static final int PROBE_BYTES = 1 << 20;
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Voters voters;
@@ -38,18 +42,22 @@ final class Formation {
     private final Peers peers;
     private final Launcher launcher;
     private final long run = new SecureRandom().nextLong();
-    private final boolean recovering;
+    private final Clock clock;
+    private volatile boolean recovering;
     private volatile List<Long> founders = List.of();
     private volatile @Nullable RaftNode node;
     private volatile @Nullable String problem = "starting";
     private boolean member;
+    private long nextStepNanos;
 
     @FunctionalInterface
     interface Launcher {
         RaftNode start(RaftNode.Start how) throws IOException;
     }
 
-    Formation(Voters voters, Path directory, Peers peers, Launcher launcher) {
+    Formation(Voters voters, Path directory, Peers peers, Launcher launcher, Clock clock) {
+        this.clock = clock;
+        nextStepNanos = clock.monotonicNanos();
         this.voters = voters;
         this.directory = directory;
         this.peers = peers;
@@ -77,8 +85,37 @@ final class Formation {
         return new VoterRequest.Status(voters.configuration(), run, running != null && running.hasEntries(), founders);
     }
 
-    /** Takes the next step; true once this voter is a member. */
-    boolean step() {
+    /** Replaces a failed node, and takes the next step. A healthy member only checks its peers now and then. */
+    void stepIfDue() {
+        RaftNode running = node;
+        String failure = running == null ? null : running.failure();
+        Duration pause;
+        if (running != null && failure != null) {
+            discard(running, failure);
+            pause = RESTART_DELAY;
+        } else if (clock.monotonicNanos() - nextStepNanos >= 0) {
+            step();
+            pause = member ? CHECK_PERIOD : recovering ? RESTART_DELAY : Duration.ZERO;
+        } else {
+            return;
+        }
+        nextStepNanos = clock.monotonicNanos() + pause.toNanos();
+    }
+
+    private void discard(RaftNode failed, String failure) {
+        problem = "its Raft log has failed: " + failure + "; it restarts once " + directory + " can be written";
+        LOG.error("controller is not ready id=[{}] reason=[{}]", voters.self(), problem);
+        recovering = member;
+        member = false;
+        node = null;
+        try {
+            failed.close();
+        } catch (IOException | RuntimeException unclean) {
+            LOG.debug("failed Raft node not closed cleanly", unclean);
+        }
+    }
+
+    private void step() {
         try {
             if (node == null && recovering) {
                 recover();
@@ -102,10 +139,31 @@ final class Formation {
             }
             problem = reason;
         }
-        return member;
+    }
+
+    /** A disk that takes no writes is no reason to delete the state, and Ratis would fail on it again. */
+    private void requireWritable() throws IOException {
+        Path probe = directory.resolveSibling("probe");
+        try {
+            try {
+                FileOps.system().writeAndSync(probe, new byte[PROBE_BYTES]);
+            } finally {
+                Files.deleteIfExists(probe);
+            }
+        } catch (IOException failure) {
+            throw new IOException(
+                    "its disk cannot be written: " + failure + "; it restarts once " + directory + " can be written",
+                    failure);
+        }
     }
 
     private void recover() throws IOException {
+        requireWritable();
+        if (!RaftNode.hasState(voters, directory)) {
+            // It has forgotten its votes, so it must join like a new voter.
+            recovering = false;
+            return;
+        }
         try {
             node = launcher.start(RaftNode.Start.RECOVER);
             member = true;
@@ -125,7 +183,8 @@ final class Formation {
                         voters.address(id), new VoterRequest(Operation.STATUS, voters.self()), STATUS_TIMEOUT);
                 others.put(id, VoterRequest.Status.decode(response.body()));
             } catch (Peers.Refused refused) {
-                if (refused.code() != ResponseCode.SYSTEM_BUSY) {
+                // A peer's own fault is not this voter's problem.
+                if (refused.code() != ResponseCode.SYSTEM_BUSY && refused.code() != ResponseCode.SYSTEM_ERROR) {
                     throw refused;
                 }
             } catch (IOException unreachable) {

@@ -1,6 +1,7 @@
 package io.pharos.controller.internal;
 
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.access.AddressList;
 import io.pharos.server.internal.PeerHosts;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,8 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses calls on the Raft port that do not come from a listed controller's host. */
-record PeerFilter(Voters voters, LogLimiter noise) implements ServerInterceptor {
+/** Refuses calls on the Raft port that do not come from a listed controller's host or an allowed address. */
+record PeerFilter(Voters voters, AddressList allowed, LogLimiter noise) implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
     @Override
@@ -22,11 +23,14 @@ record PeerFilter(Voters voters, LogLimiter noise) implements ServerInterceptor 
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InetSocketAddress peer
-                && PeerHosts.contains(PeerHosts.of(voters.addresses().values()), peer.getAddress())) {
+                && (allowed.contains(peer.getAddress())
+                        || PeerHosts.contains(PeerHosts.of(voters.addresses().values()), peer.getAddress()))) {
             return next.startCall(call, headers);
         }
         if (noise.allows()) {
-            LOG.warn("Raft call refused, its host is not in controllerDLegerPeers peer=[{}]", remote);
+            LOG.warn(
+                    "Raft call refused, its host is not in controllerDLegerPeers or controllerPeerAllow peer=[{}]",
+                    remote);
         }
         call.close(Status.PERMISSION_DENIED.withDescription("not a host of controllerDLegerPeers"), new Metadata());
         return new ServerCall.Listener<>() {};

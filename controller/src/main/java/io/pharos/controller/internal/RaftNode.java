@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -44,6 +46,11 @@ final class RaftNode implements AutoCloseable {
 
     private final Voters voters;
     private final RaftGroupId groupId;
+    private final RatisStateMachine machine;
+
+    /** Ratis's gRPC logs a stack trace for each connection that is not HTTP/2. The reference keeps the logger's level. */
+    private final Logger transportLog = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty");
+
     private final RaftServer server;
     private final RaftServer.Division division;
     private final ClientId client = ClientId.randomId();
@@ -61,7 +68,9 @@ final class RaftNode implements AutoCloseable {
     RaftNode(Voters voters, Start how, Path directory, String bindAddress, RatisStateMachine machine, PeerFilter filter)
             throws IOException {
         this.voters = voters;
+        this.machine = machine;
         groupId = groupIdOf(voters);
+        transportLog.setLevel(Level.SEVERE);
         // Ratis would end the process, and with it the name server.
         ExitUtils.disableSystemExit();
         Parameters parameters = new Parameters();
@@ -145,6 +154,21 @@ final class RaftNode implements AutoCloseable {
     String leader() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         return leader == null ? null : leader.toString();
+    }
+
+    /** Why this node cannot go on; null while it can. */
+    @Nullable
+    String failure() {
+        Throwable cause = machine.logFailure();
+        if (cause == null) {
+            return division.getInfo().getLifeCycleState().isClosingOrClosed()
+                    ? "Ratis has stopped after an error"
+                    : null;
+        }
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause.toString();
     }
 
     boolean hasEntries() {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -25,11 +26,13 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
 
 /** Connects {@link ControllerState} to Ratis. A log entry is one encoded {@link GroupState}. */
 final class RatisStateMachine extends BaseStateMachine {
     private final ControllerState state;
     private final Runnable leaderReady;
+    private final AtomicReference<@Nullable Throwable> logFailure = new AtomicReference<>();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     RatisStateMachine(ControllerState state, Runnable leaderReady) {
@@ -101,6 +104,18 @@ final class RatisStateMachine extends BaseStateMachine {
         ops.syncFolder(Objects.requireNonNull(file.getParent(), "directory"));
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, digest), last));
         return last.getIndex();
+    }
+
+    /** Ratis keeps running after this, but never writes its log again. */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        logFailure.compareAndSet(null, cause);
+    }
+
+    /** The first failure of the Raft log; null if there was none. */
+    @Nullable
+    Throwable logFailure() {
+        return logFailure.get();
     }
 
     @Override

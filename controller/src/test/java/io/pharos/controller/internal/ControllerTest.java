@@ -19,6 +19,7 @@ import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.remoting.access.AddressList;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.KeyCatalog;
@@ -26,7 +27,10 @@ import io.pharos.server.config.Settings;
 import io.pharos.server.config.SettingsReader;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.TestPorts;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
@@ -141,16 +148,8 @@ class ControllerTest {
                 .pollInterval(Duration.ofMillis(1))
                 .ignoreExceptions()
                 .until(
-                        () -> ReplicaHeartbeat.Answer.decode(ask(
-                                                leader(),
-                                                new ReplicaHeartbeat(
-                                                        identity,
-                                                        ++sequence,
-                                                        0,
-                                                        new ReplicaHeartbeat.Position(0, 0, 0),
-                                                        Health.OK,
-                                                        null))
-                                        .body())
+                        () -> ReplicaHeartbeat.Answer.decode(
+                                        ask(leader(), heartbeat(identity)).body())
                                 .group(),
                         state -> state.masterId() == 1);
     }
@@ -215,6 +214,65 @@ class ControllerTest {
         assertThat(register("g39", 2).masterEpoch()).isGreaterThan(1);
     }
 
+    private ReplicaHeartbeat heartbeat(ReplicaHeartbeat.Identity identity) {
+        return new ReplicaHeartbeat(identity, ++sequence, 0, new ReplicaHeartbeat.Position(0, 0, 0), Health.OK, null);
+    }
+
+    @Test
+    void httpProbesOfTheRaftPortAreNotLogged() throws Exception {
+        Voters voters = Voters.of(settings(0));
+        PeerFilter filter =
+                new PeerFilter(voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
+        Logger.getLogger("").addHandler(handler);
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter)) {
+            for (int i = 0; i < 100; i++) {
+                try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), voters.raftPort())) {
+                    probe.getOutputStream()
+                            .write("GET /health HTTP/1.1\r\nHost: pharos\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    probe.getInputStream().readAllBytes();
+                }
+            }
+            assertThat(node.failure()).isNull();
+        } finally {
+            Logger.getLogger("").removeHandler(handler);
+            handler.flush();
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8).lines().count()).isLessThanOrEqualTo(60);
+    }
+
+    @Test
+    void raftPortAcceptsAnAllowedAddress() throws Exception {
+        Voters voters = Voters.of(settings(0));
+        Voters elsewhere = new Voters("g", "n0", new TreeMap<>(Map.of("n0", "192.0.2.1:1")), 1);
+        PeerFilter filter = new PeerFilter(
+                elsewhere, AddressList.parse("127.0.0.0/8"), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter);
+                RaftClient peer = raftClient(voters)) {
+            assertThat(peer.getGroupManagementApi(RaftPeerId.valueOf("n0"))
+                            .list()
+                            .getGroupIds())
+                    .hasSize(1);
+            assertThat(node.hasEntries()).isFalse();
+        }
+    }
+
+    private static RaftClient raftClient(Voters voters) {
+        return RaftClient.newBuilder()
+                .setProperties(new RaftProperties())
+                .setRetryPolicy(RetryPolicies.noRetry())
+                .setRaftGroup(RaftGroup.valueOf(
+                        RaftGroupId.randomId(),
+                        RaftPeer.newBuilder()
+                                .setId("n0")
+                                .setAddress(voters.raftAddress("n0"))
+                                .build()))
+                .build();
+    }
+
     @Test
     void peerListsThatDisagreeAreNamed() throws Exception {
         start(0);
@@ -236,19 +294,11 @@ class ControllerTest {
     void raftPortRefusesHostsThatAreNotListed() throws Exception {
         Voters voters = Voters.of(settings(0));
         Voters elsewhere = new Voters("g", "n0", new TreeMap<>(Map.of("n0", "192.0.2.1:1")), 1);
-        PeerFilter filter = new PeerFilter(elsewhere, new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        PeerFilter filter =
+                new PeerFilter(elsewhere, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
         RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
         try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter);
-                RaftClient stranger = RaftClient.newBuilder()
-                        .setProperties(new RaftProperties())
-                        .setRetryPolicy(RetryPolicies.noRetry())
-                        .setRaftGroup(RaftGroup.valueOf(
-                                RaftGroupId.randomId(),
-                                RaftPeer.newBuilder()
-                                        .setId("n0")
-                                        .setAddress(voters.raftAddress("n0"))
-                                        .build()))
-                        .build()) {
+                RaftClient stranger = raftClient(voters)) {
             assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0"))
                             .list())
                     .hasStackTraceContaining("not a host of controllerDLegerPeers");

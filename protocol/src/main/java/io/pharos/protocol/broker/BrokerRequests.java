@@ -12,6 +12,7 @@ import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.protocol.internal.replication.ReplicaProof;
 import java.util.List;
 
 /** All requests that a broker answers or sends, for tables and tests that must not leave one out. */
@@ -93,6 +94,7 @@ public final class BrokerRequests {
             FetchLog.SPEC,
             FetchSnapshot.SPEC,
             RelayRequest.SPEC,
+            ReplicaProof.SPEC,
             SkipDelayedMessages.SPEC,
             ListTransactions.SPEC,
             ResolveTransaction.SPEC,

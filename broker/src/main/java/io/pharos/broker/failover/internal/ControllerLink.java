@@ -4,12 +4,14 @@ import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.route.Names;
 import io.pharos.server.internal.Peers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps one heartbeat outstanding at the controller's leader, which it finds by trying each. Runs on the loop. */
@@ -19,10 +21,12 @@ final class ControllerLink {
     private static final Duration RETRY_REFUSED = Duration.ofSeconds(1);
 
     private final ReplicaContext context;
-    private final List<String> addresses;
+    private final List<String> configured;
     private final LongFunction<ReplicaHeartbeat> heartbeat;
     private final Consumer<ReplicaHeartbeat.Answer> listener;
+    private List<String> addresses;
     private long sequence;
+    private @Nullable String learned;
     private int current;
     private int failures;
     private boolean stopped;
@@ -39,6 +43,7 @@ final class ControllerLink {
             LongFunction<ReplicaHeartbeat> heartbeat,
             Consumer<ReplicaHeartbeat.Answer> listener) {
         this.context = context;
+        this.configured = addresses;
         this.addresses = addresses;
         this.heartbeat = heartbeat;
         this.listener = listener;
@@ -70,6 +75,9 @@ final class ControllerLink {
         if (stopped) {
             return;
         }
+        if (response != null) {
+            learn(response.ext().get("peers"));
+        }
         ReplicaHeartbeat.Answer answer;
         try {
             answer = ReplicaHeartbeat.Answer.decode(
@@ -86,6 +94,28 @@ final class ControllerLink {
         if (sent == sequence) {
             send();
         }
+    }
+
+    /**
+     * Adds the voters' own addresses if fewer are configured, such as one service name for all. A complete list stays as it
+     * is, because the voters' addresses may be unreachable behind NAT.
+     *
+     * @param peers {@code id:host:port;} for each voter
+     */
+    private void learn(@Nullable String peers) {
+        if (peers == null || peers.equals(learned)) {
+            return;
+        }
+        learned = peers;
+        List<String> voters = Stream.of(peers.split(";", -1))
+                .map(peer -> peer.substring(peer.indexOf(':') + 1))
+                .filter(address -> Names.addressProblem(address) == null)
+                .toList();
+        String inUse = addresses.get(current);
+        addresses = voters.size() <= configured.size()
+                ? configured
+                : Stream.concat(configured.stream(), voters.stream()).distinct().toList();
+        current = Math.max(0, addresses.indexOf(inUse));
     }
 
     private void retry(long sent, Exception reason) {

@@ -2,12 +2,14 @@ package io.pharos.broker.failover.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
+import io.pharos.broker.replication.internal.SlaveProofs;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.protocol.internal.replication.ReplicaProof;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Exchange;
@@ -82,6 +84,7 @@ public final class MasterGate implements Interceptor {
      */
     public void enter(RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<Dispatcher> dispatcher) {
         CODES.forEach(code -> table.intercept(code, this));
+        table.intercept(ReplicaProof.SPEC.code(), this::proveRelayConnection);
         table.on(thread, RelayRequest.SPEC, (request, exchange) -> {
                     admit.accept(exchange, request.replica());
                     if (!CODES.contains(request.command().code()) || !AddressList.isPeer(request.peer())) {
@@ -92,6 +95,16 @@ public final class MasterGate implements Interceptor {
                     return dispatcher.get().dispatch(client, request.command());
                 })
                 .beyondRates(RelayRequest.SPEC);
+    }
+
+    /** Relayed requests have a connection of their own, which the master must recognize too. */
+    private CompletionStage<Reply> proveRelayConnection(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        Route now = route;
+        CompletionStage<Reply> reply = handler.get();
+        return request instanceof ReplicaProof proof && proof.challenge() && now.kind() == Route.Kind.RELAY
+                ? reply.thenCombine(SlaveProofs.respond(proof, peers, now.detail()), (own, relay) -> own)
+                : reply;
     }
 
     public void route(Route next) {

@@ -73,11 +73,15 @@ public final class ClassicMaster {
 
     /** The registered slaves on a host. */
     private List<String> admit(InetAddress host) throws IOException {
-        List<String> members = directory.slaves().stream()
+        List<String> registered = directory.slaves();
+        List<String> members = registered.stream()
                 .filter(slave -> PeerHosts.contains(PeerHosts.of(List.of(slave)), host))
                 .toList();
         if (admission.isListed(host)) {
             return members;
+        }
+        if (members.isEmpty() || !admission.isOpenTo(host)) {
+            admission.refused(host.getHostAddress(), registered);
         }
         if (members.isEmpty()) {
             throw new IOException(

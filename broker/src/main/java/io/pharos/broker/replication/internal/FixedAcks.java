@@ -7,6 +7,7 @@ import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the log of a master with a fixed role what its sends wait for. Runs on the replication loop. */
 public final class FixedAcks {
@@ -17,6 +18,7 @@ public final class FixedAcks {
     private final long maxGap;
     private final Duration timeout;
     private AckPolicy policy = AckPolicy.LOCAL;
+    private @Nullable String refusedHost;
 
     public FixedAcks(BrokerConfig config, ReplicaLog log, LogSender sender) {
         this.log = log;
@@ -36,6 +38,18 @@ public final class FixedAcks {
                 && log.stored() - session.acknowledged <= maxGap;
     }
 
+    /**
+     * Sets the host that was recently refused while a slave is registered, or null. A master that refuses its only slave
+     * must not report sends as replicated.
+     */
+    public void refusing(@Nullable String host) {
+        refusedHost = host;
+    }
+
+    private boolean isSlaveLockedOut() {
+        return refusedHost != null && !sender.hasSessions();
+    }
+
     /** A slave has reported, connected or disconnected. */
     public void update() {
         if (required == 0) {
@@ -49,11 +63,11 @@ public final class FixedAcks {
         if (acknowledged.length >= required) {
             use(AckPolicy.REPLICATED);
             log.replicatedTo(acknowledged[acknowledged.length - required]);
-        } else if (policy == AckPolicy.REPLICATED || !optional) {
+        } else if (policy == AckPolicy.REPLICATED || !optional || isSlaveLockedOut()) {
             // Also for an optional slave: the sends that were waiting for it must not be told that it has them.
             use(AckPolicy.REPLICAS_MISSING);
         }
-        if (optional && policy == AckPolicy.REPLICAS_MISSING) {
+        if (optional && policy == AckPolicy.REPLICAS_MISSING && !isSlaveLockedOut()) {
             use(AckPolicy.LOCAL);
         }
     }
@@ -72,6 +86,11 @@ public final class FixedAcks {
         String problem = policy != AckPolicy.REPLICAS_MISSING
                 ? null
                 : "sends get SLAVE_NOT_AVAILABLE, because inSyncReplicas is " + (required + 1) + "; start the slaves";
+        if (isSlaveLockedOut()) {
+            problem = "a slave is registered but not connected, and replication from " + refusedHost + " was refused"
+                    + (required > 0 ? ", so sends get SLAVE_NOT_AVAILABLE" : "")
+                    + "; if that is the slave's address, add it to haAllow";
+        }
         return new ReplicationStatus(true, 0, 0, null, -1, slaves, problem);
     }
 }

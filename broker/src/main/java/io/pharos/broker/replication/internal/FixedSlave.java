@@ -2,11 +2,16 @@ package io.pharos.broker.replication.internal;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.ha.internal.HaListener;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class FixedSlave {
     private static final Logger LOG = LoggerFactory.getLogger(FixedSlave.class);
     private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
@@ -34,6 +40,7 @@ public final class FixedSlave {
     private volatile @Nullable String master;
     private volatile @Nullable Follower follower;
     private volatile @Nullable ApacheMaster apache;
+    private volatile CompletableFuture<Boolean> nextRegistration = new CompletableFuture<>();
     private volatile String problem = "connecting to the master";
 
     /**
@@ -59,6 +66,7 @@ public final class FixedSlave {
     public void registered(RegisterBroker.Answer response) {
         if (response.masterAddr() != null) {
             registration = response;
+            nextRegistration.complete(true);
         }
     }
 
@@ -107,6 +115,12 @@ public final class FixedSlave {
         if (address == null) {
             throw new IOException("no master of " + config.identity().name() + " is registered with the name servers");
         }
+        String direct = onReplicationNetwork(address);
+        if (direct != null) {
+            master = direct;
+            followPharos(direct);
+            return;
+        }
         ApacheMaster candidate = new ApacheMaster(address, context.peers(), context.log(), tables);
         if (!candidate.isApache()) {
             followPharos(address);
@@ -116,6 +130,47 @@ public final class FixedSlave {
         if (!stopped.isDone()) {
             candidate.follow(haAddress(address), Duration.ofMillis(config.get(ReplicationKeys.HA_TIMEOUT)));
         }
+    }
+
+    /**
+     * A Pharos master's port on the host of its HA address, if that is another host and responds; otherwise null. So the log
+     * travels over the network of {@code brokerIP2} or {@code haMasterAddress}, as in Apache RocketMQ.
+     */
+    private @Nullable String onReplicationNetwork(String address) {
+        String ha = config.get(ReplicationKeys.HA_MASTER_ADDRESS);
+        if (ha.isBlank()) {
+            if (!address.equals(registration.masterAddr())) {
+                CompletableFuture<Boolean> response = new CompletableFuture<>();
+                nextRegistration = response;
+                registerAgain.run();
+                var unused = response.completeOnTimeout(false, RETRY.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
+            }
+            RegisterBroker.Answer known = registration;
+            ha = address.equals(known.masterAddr()) ? known.haServerAddr() : null;
+        }
+        if (ha == null || ha.lastIndexOf(':') < 0) {
+            return null;
+        }
+        String direct = ha.substring(0, ha.lastIndexOf(':')) + address.substring(address.lastIndexOf(':'));
+        if (direct.equals(address)) {
+            return null;
+        }
+        try {
+            return isThisGroupsMaster(direct) ? direct : null;
+        } catch (IOException unreachable) {
+            LOG.debug("the master's port is not open on its HA host address=[{}]", direct, unreachable);
+            return null;
+        }
+    }
+
+    /** Behind mapped ports, the same port on another host may belong to another broker. */
+    private boolean isThisGroupsMaster(String address) throws IOException {
+        Command settings = context.peers().get(address, new GetBrokerConfig(), PROBE_TIMEOUT);
+        Command runtime = context.peers().get(address, new GetBrokerRuntimeInfo(), PROBE_TIMEOUT);
+        String name = "brokerName=" + config.identity().name();
+        return StandardCharsets.UTF_8.decode(settings.body()).toString().lines().anyMatch(name::equals)
+                && "master".equals(KvTable.decode(runtime.body()).table().get("pharosRole"));
     }
 
     private String haAddress(String address) throws IOException {

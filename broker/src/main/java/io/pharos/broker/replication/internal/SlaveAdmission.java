@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who gets the log and counts as a copy: addresses in {@code haAllow}, and the group's members. Anybody may be
@@ -25,11 +26,33 @@ public final class SlaveAdmission {
     private final BrokerConfig config;
     private final AccessRules rules;
     private final AddressList listed;
+    private volatile @Nullable SlaveProofs proofs;
+    private volatile RefusalListener listener = host -> {};
+
+    /** Is notified when a caller is refused while the group has registered slaves, so that it may be one of them. */
+    public interface RefusalListener {
+        void refused(String host);
+    }
 
     public SlaveAdmission(BrokerConfig config, AccessRules rules) {
         this.config = config;
         this.rules = rules;
         listed = AddressList.parse(config.get(ReplicationKeys.HA_ALLOW));
+    }
+
+    /** Also admits registered slaves that connect from another address, if they can prove who they are. */
+    public void verifyWith(SlaveProofs verifier) {
+        proofs = verifier;
+    }
+
+    public void onRefusal(RefusalListener next) {
+        listener = next;
+    }
+
+    void refused(String host, List<String> registered) {
+        if (!registered.isEmpty()) {
+            listener.refused(host);
+        }
     }
 
     /**
@@ -44,15 +67,20 @@ public final class SlaveAdmission {
             return;
         }
         String peer = Quoted.bounded(connection.peer());
-        if (!connection.comesFrom(PeerHosts.of(members.get()))) {
+        List<String> registered = members.get();
+        SlaveProofs verifier = proofs;
+        if (!connection.comesFrom(PeerHosts.of(registered))
+                && (verifier == null || !verifier.verify(connection, registered))) {
+            refused(connection.host(), registered);
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     peer + " is not a registered slave of this group; if it connects from another address than it"
-                            + " registers, add that one to haAllow of the master");
+                            + " registers, let the master reach the registered one, or add this one to haAllow of the master");
         }
         boolean restricted = config.addresses(ServerKeys.BROKER_ALLOW) != null
                 || !config.names(ServerKeys.BROKER_CERTIFICATES).isEmpty();
         if (!restricted && !rules.admits(PullMessage.SPEC, connection, exchange.command())) {
+            refused(connection.host(), registered);
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
                     peer + " may not consume, so it may not replicate either; add it to haAllow or brokerAllow of the"

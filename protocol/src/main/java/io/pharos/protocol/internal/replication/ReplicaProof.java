@@ -1,0 +1,32 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import java.nio.ByteBuffer;
+
+/**
+ * REPLICA_PROOF (31089): identifies a slave whose connections come from another address than it registered. The master
+ * sends a random number to the registered address, and the slave returns it over its own connections before it responds.
+ *
+ * @param challenge true from the master, false from the slave
+ */
+public record ReplicaProof(boolean challenge, long nonce) implements Request {
+    public static final RequestSpec<ReplicaProof> SPEC = new RequestSpec<>(
+            31_089,
+            "REPLICA_PROOF",
+            command -> Wire.decode(
+                    "REPLICA_PROOF", command.body(), in -> new ReplicaProof(in.readBoolean(), in.readLong())));
+
+    @Override
+    public RequestSpec<ReplicaProof> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
+            out.writeBoolean(challenge);
+            out.writeLong(nonce);
+        }));
+    }
+}
