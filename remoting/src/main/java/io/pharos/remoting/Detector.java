@@ -211,6 +211,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
                 tls.engine()
                         .setHandshakeApplicationProtocolSelector(
                                 (engine, offered) -> offered.contains(protocol) ? protocol : null);
+                logFailedHandshake(tls, ctx.channel().remoteAddress());
             }
             ctx.pipeline().addAfter(ctx.name(), null, tls);
         } catch (RuntimeException unusable) {
@@ -221,6 +222,18 @@ final class Detector extends ChannelInboundHandlerAdapter {
         ctx.channel().config().setAutoRead(true);
         handOver(ctx, hello);
         ctx.fireChannelReadComplete();
+    }
+
+    /** For another protocol than remoting, whose connection handler logs all failures itself. */
+    private void logFailedHandshake(SslHandler tls, SocketAddress peer) {
+        var unused = tls.handshakeFuture().addListener(handshake -> {
+            if (!handshake.isSuccess() && shared.noise().allows()) {
+                LOG.info(
+                        "TLS handshake failed peer=[{}] reason=[{}]",
+                        peer,
+                        Quoted.bounded(String.valueOf(handshake.cause())));
+            }
+        });
     }
 
     private void handOver(ChannelHandlerContext ctx, ByteBuf bytes) {

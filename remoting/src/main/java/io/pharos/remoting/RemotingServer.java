@@ -98,8 +98,10 @@ public final class RemotingServer implements AutoCloseable {
                 config.maxConnections(), config.maxConnectionsPerPeer(), rates(builder), this::endIfEmpty);
         TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.scheduler, tasks::add);
         TlsConfig tlsConfig = config.tls();
-        accept = new Accept(new Detector.Setup(
-                config.proxies(), tlsConfig == null ? TlsMode.DISABLED : tlsConfig.mode(), tls::current, null));
+        accept = new Accept(
+                new Detector.Setup(
+                        config.proxies(), tlsConfig == null ? TlsMode.DISABLED : tlsConfig.mode(), tls::current, null),
+                tls);
         Transport transport = Transport.best();
         // A thread of its own, so that a crowd does not wait in the system's queue, which drops what it cannot hold.
         acceptor = transport.newGroup(builder.name + "-accept", 1);
@@ -321,9 +323,16 @@ public final class RemotingServer implements AutoCloseable {
     /** Sets up what was accepted. */
     private final class Accept extends ChannelInitializer<Channel> implements PortGuard {
         private final Detector.Setup setup;
+        private final TlsContexts tls;
 
-        Accept(Detector.Setup setup) {
+        Accept(Detector.Setup setup, TlsContexts tls) {
             this.setup = setup;
+            this.tls = tls;
+        }
+
+        @Override
+        public void prepareTls() {
+            CompletableFuture<?> unused = tls.prepare();
         }
 
         @Override

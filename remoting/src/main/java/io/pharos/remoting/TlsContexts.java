@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,10 @@ final class TlsContexts {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final List<String> MODERN = List.of("TLSv1.3", "TLSv1.2");
 
+    /** The JDK reads this property once, at the first handshake of a server. */
+    private static final String DISABLED_EXTENSIONS = "jdk.tls.server.disableExtensions";
+
+    private final AtomicBoolean warned = new AtomicBoolean();
     private final @Nullable TlsConfig config;
     private volatile @Nullable SslContext current;
     private byte[] tried = new byte[0];
@@ -51,6 +56,7 @@ final class TlsContexts {
      */
     static TlsContexts ofServer(@Nullable TlsConfig config, Scheduler scheduler, Consumer<Scheduler.Cancellation> tasks)
             throws IOException {
+        ignoreServerNames();
         TlsContexts contexts = new TlsContexts(config);
         if (config != null && config.mode() != TlsMode.DISABLED && config.certificate() != null) {
             try {
@@ -61,7 +67,27 @@ final class TlsContexts {
             }
             tasks.accept(scheduler.every(POLL, contexts::reloadIfChanged));
         }
+        if (config != null && config.mode() == TlsMode.ENFORCING) {
+            CompletableFuture<?> unused = contexts.prepare();
+        }
         return contexts;
+    }
+
+    /**
+     * A server has one certificate, so it needs no server name. The JDK would fail the handshake for a name with an
+     * underscore, or for the list of endpoints that the Go SDK sends.
+     */
+    private static void ignoreServerNames() {
+        String disabled = System.getProperty(DISABLED_EXTENSIONS, "");
+        if (!disabled.contains("server_name")) {
+            System.setProperty(DISABLED_EXTENSIONS, disabled.isEmpty() ? "server_name" : disabled + ",server_name");
+        }
+    }
+
+    /** Generates the self-signed certificate in the background, if one is needed. */
+    CompletableFuture<?> prepare() {
+        boolean needed = config != null && config.mode() != TlsMode.DISABLED && current == null;
+        return needed ? selfSigned() : CompletableFuture.completedFuture(null);
     }
 
     /** The context of a client; always the JDK's TLS, as the original's clients. */
@@ -91,10 +117,17 @@ final class TlsContexts {
         }
     }
 
-    /** The context for the next connection. A self-signed one is generated on first use, to keep startup fast. */
+    /** The context for the next connection. A self-signed one is generated now, unless it was prepared. */
     CompletableFuture<SslContext> current() {
         SslContext configured = current;
-        return configured == null ? selfSigned() : CompletableFuture.completedFuture(configured);
+        if (configured != null) {
+            return CompletableFuture.completedFuture(configured);
+        }
+        if (!warned.getAndSet(true)) {
+            LOG.warn(
+                    "serving TLS with a self-signed certificate that clients cannot verify remedy=[set tls.server.certPath and tls.server.keyPath]");
+        }
+        return selfSigned();
     }
 
     private synchronized CompletableFuture<SslContext> selfSigned() {
@@ -110,8 +143,6 @@ final class TlsContexts {
         try {
             SelfSignedCertificate own =
                     SelfSignedCertificate.generate(tls.ciphers().stream().anyMatch(cipher -> cipher.contains("RSA")));
-            LOG.warn(
-                    "serving TLS with a self-signed certificate that clients cannot verify remedy=[set tls.server.certPath and tls.server.keyPath]");
             return build(tls, new KeyAndChain(own.key(), List.of(own.certificate())));
         } catch (GeneralSecurityException | IOException failure) {
             throw new CompletionException(failure);

@@ -3,6 +3,7 @@ package io.pharos.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.pharos.base.Clock;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,6 +22,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -65,6 +70,35 @@ class TlsTest {
             echo(rig, TlsClientConfig.trustingAnybody());
             refused(rig, new TlsClientConfig(true, null, null, null, null, List.of(), List.of()));
         }
+    }
+
+    @Test
+    void anyServerNameIsAccepted() throws Exception {
+        SSLContext trusting = SSLContext.getInstance("TLS");
+        trusting.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        try (Rig rig = new Rig(config -> config.tls(TlsConfig.of(TlsMode.PERMISSIVE)))) {
+            int port = Integer.parseInt(rig.address.substring(rig.address.lastIndexOf(':') + 1));
+            for (String name : List.of("broker_a", "127.0.0.1:8081;127.0.0.1:8091")) {
+                try (SSLSocket socket = (SSLSocket) trusting.getSocketFactory().createSocket("127.0.0.1", port)) {
+                    SSLParameters parameters = socket.getSSLParameters();
+                    parameters.setServerNames(
+                            List.of(new SNIServerName(0, name.getBytes(StandardCharsets.US_ASCII)) {}));
+                    socket.setSSLParameters(parameters);
+                    socket.startHandshake();
+                    assertThat(socket.getSession().getPeerCertificates()).hasSize(1);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aPreparedCertificateIsReadyForTheFirstClient() throws Exception {
+        TlsContexts contexts = TlsContexts.ofServer(
+                TlsConfig.of(TlsMode.PERMISSIVE), new ManualScheduler(new ManualClock()), task -> {});
+
+        contexts.prepare().get(60, TimeUnit.SECONDS);
+
+        assertThat(contexts.current()).isCompleted();
     }
 
     @Test

@@ -20,6 +20,9 @@ public interface PortGuard {
     @Nullable
     Peer admit(ChannelHandlerContext ctx, String applicationProtocol);
 
+    /** Generates the self-signed certificate in the background, for a port whose clients use TLS by default. */
+    void prepareTls();
+
     /** An id that no connection of the server has. */
     long newConnectionId();
 
