@@ -156,9 +156,11 @@ final class FrontEnds implements BrokerCore {
     @Override
     public GetGrpcEndpoint.Answer grpcEndpoint(String topic) {
         TopicConfig known = topic(topic);
+        String host = config().get(BrokerKeys.GRPC_ADVERTISED_HOST);
+        int port = config().whole(BrokerKeys.GRPC_ADVERTISED_PORT);
         return new GetGrpcEndpoint.Answer(
-                config().get(BrokerKeys.BROKER_IP1),
-                grpcPort,
+                host.isBlank() ? config().get(BrokerKeys.BROKER_IP1) : host,
+                port == 0 || grpcPort == 0 ? grpcPort : port,
                 known == null ? "" : known.attributes().getOrDefault("message.type", ""));
     }
 }

@@ -370,6 +370,24 @@ public final class BrokerKeys {
             65_535,
             Use.START,
             "Port of the gRPC API; 0 for any free one, -1 for none. Standalone uses 8081 if that is free.");
+    public static final ConfigKey<String> GRPC_ADVERTISED_HOST = text(
+            "grpcAdvertisedHost",
+            "",
+            Use.START,
+            "Address or name in gRPC routes, without a port; by default brokerIP1.");
+    public static final ConfigKey<Long> GRPC_ADVERTISED_PORT = number(
+            "grpcAdvertisedPort",
+            0,
+            0,
+            65_535,
+            Use.START,
+            "Port in gRPC routes, for Docker or NAT; 0 means grpcServerPort.");
+    public static final ConfigKey<String> GRPC_ROUTE_MODE = choice(
+            "grpcRouteMode",
+            "DIRECT",
+            List.of("DIRECT", "PROXY"),
+            Use.START,
+            "DIRECT lists each master in gRPC routes; PROXY lists only the address that the client used, and forwards its calls.");
 
     // Own
     public static final ConfigKey<Long> PERMISSION_GRACE_SECONDS = number(

@@ -88,6 +88,8 @@ class BrokerConfigTest {
                         flushIntervalCommitLog=500
                         forceStoreTakeover=false
                         frameMaxLength=16777216
+                        grpcAdvertisedPort=0
+                        grpcRouteMode=DIRECT
                         grpcServerPort=-1
                         haHousekeepingInterval=20000
                         haListenPort=0

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
@@ -44,7 +45,7 @@ public final class PopHandlers {
         table.onEventLoop(PopMessage.SPEC, this::pop)
                 .onEventLoop(AckMessage.SPEC, (request, exchange) -> ack(request))
                 .onEventLoop(BatchAck.SPEC, (request, exchange) -> ack(request))
-                .onEventLoop(ChangeInvisibleTime.SPEC, (request, exchange) -> change(request))
+                .onEventLoop(ChangeInvisibleTime.SPEC, (request, exchange) -> change(request, exchange))
                 .onEventLoop(PopNotification.SPEC, this::awaitMessages)
                 .onEventLoop(
                         PollingInfo.SPEC,
@@ -134,9 +135,13 @@ public final class PopHandlers {
                 .thenApply(done -> Reply.OK);
     }
 
-    private CompletionStage<Reply> change(ChangeInvisibleTime request) {
+    private CompletionStage<Reply> change(ChangeInvisibleTime request, Exchange exchange) {
         AckMessage delivery = request.delivery();
         PopReceipt receipt = delivery.receipt();
+        long expected = RenewLease.conditionOf(exchange.command().ext());
+        if (expected != RenewLease.ANY) {
+            service.checkVisibleAt(queueOf(delivery), delivery.offset(), receipt.popTime(), expected);
+        }
         return service.changeInvisibleTime(
                         queueOf(delivery),
                         delivery.offset(),

@@ -246,6 +246,15 @@ public final class PopService implements ArrivalListener, MasterService {
                 });
     }
 
+    /** Refuses the renewal of a lease whose invisible time the consumer has changed. */
+    void checkVisibleAt(GroupQueue key, long offset, long popTime, long expected) {
+        checkMaster();
+        Lease lease = heldLease(key, offset, popTime);
+        if (lease != null && lease.visibleAt() != expected) {
+            throw invalidReceipt(key, offset, "the consumer has changed its invisible time");
+        }
+    }
+
     /** The lease of a valid receipt; null if the message is already acknowledged. */
     private @Nullable Lease heldLease(GroupQueue key, long offset, long popTime) {
         PopQueue queue = context.state().find(key);
