@@ -11,6 +11,7 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Status;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -21,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 final class Acknowledging {
     private static final long MAX_INVISIBLE_MILLIS = Duration.ofHours(12).toMillis();
     private static final int MAX_ENTRIES = 4_096;
+    private static final Status NOT_HELD =
+            Statuses.of(Code.OK, "this delivery has ended; the message is finished, or is delivered again");
 
     private final Brokers brokers;
     private final ClientSessions sessions;
@@ -37,7 +40,8 @@ final class Acknowledging {
         if (millis < minMillis || millis > MAX_INVISIBLE_MILLIS) {
             throw new ApiException(
                     Code.ILLEGAL_INVISIBLE_TIME,
-                    "the invisible duration is " + millis + " ms; it must be from " + minMillis + " ms to 12 h");
+                    "the invisibleTime is too " + (millis < minMillis ? "small" : "large") + ": " + millis
+                            + " ms; it must be from " + minMillis + " ms to 12 h");
         }
         return millis;
     }
@@ -83,7 +87,11 @@ final class Acknowledging {
                         .build());
     }
 
-    /** The lease is extended first, which also proves that the client still holds the message. */
+    /**
+     * The lease is extended first, which also proves that the client still holds the message. If it does not, the call
+     * succeeds without effect, because the SDKs repeat a failed one for ever. The message is then either finished or
+     * delivered again.
+     */
     CompletableFuture<ForwardMessageToDeadLetterQueueResponse> deadLetter(
             ForwardMessageToDeadLetterQueueRequest request, Caller caller) {
         String group = Resources.group(request.getGroup());
@@ -92,8 +100,8 @@ final class Acknowledging {
         return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), Renewals.LEASE_MILLIS, false))
                 .thenCompose(held -> call(caller, receipt, dead))
                 .thenCompose(stored -> call(caller, receipt, receipt.ack()))
-                .thenApply(acknowledged -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                        .setStatus(Statuses.OK)
+                .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                        .setStatus(Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
     }
 

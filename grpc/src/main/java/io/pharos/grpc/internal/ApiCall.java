@@ -33,7 +33,7 @@ final class ApiCall<R> {
 
     /** Whether all that was sent has left the server's buffers, or nearly so. */
     boolean isReady() {
-        return call.isReady();
+        return call.isReady() && !call.isCancelled();
     }
 
     void requestMessage() {

@@ -2,6 +2,7 @@ package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Language;
@@ -12,6 +13,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.Connection;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,9 +26,19 @@ final class Brokers {
     private final BrokerCore core;
     private final String ownName;
 
+    /** A replica under a controller relays requests itself, but a slave with a fixed role refuses them. */
+    private final boolean fixedSlave;
+
     Brokers(BrokerCore core) {
         this.core = core;
         ownName = core.config().get(BrokerKeys.BROKER_NAME);
+        fixedSlave = core.config().get(BrokerKeys.BROKER_ROLE).equals("SLAVE")
+                && !core.config().get(ReplicationKeys.CONTROLLER_MODE);
+    }
+
+    /** Whether clients use one address for all brokers, so that any call may arrive here. */
+    boolean isProxy() {
+        return core.config().get(BrokerKeys.GRPC_ROUTE_MODE).equals("PROXY");
     }
 
     String ownName() {
@@ -46,13 +58,19 @@ final class Brokers {
      */
     CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request, Duration wait) {
         Request signed = caller.sign(request);
-        if (brokerName.equals(ownName)) {
+        if (brokerName.equals(ownName) && !fixedSlave) {
             return local(caller, signed, Language.OTHER);
         }
         return core.cluster()
                 .cachedRoute(topic)
                 .thenCompose(route ->
                         core.cluster().call(masterOf(route, brokerName, topic), signed, wait.plus(FORWARD_TIMEOUT)))
+                .whenComplete((response, failure) -> {
+                    if (failure != null && Statuses.causeOf(failure) instanceof IOException) {
+                        // The client's next attempt then finds a new master.
+                        CompletableFuture<?> unused = core.cluster().route(topic);
+                    }
+                })
                 .thenApply(response ->
                         checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
     }

@@ -17,6 +17,9 @@ final class CallMemory extends ServerStreamTracer {
 
     private static final int BYTES_PER_CALL = 4_096;
 
+    /** Receives leave this part of the budget free, so that long polls never crowd out sends and acknowledgements. */
+    private static final int PART_RESERVED_FOR_SHORT_CALLS = 8;
+
     private final Budget budget;
     private @Nullable PeerConnection connection;
     private volatile Consumer<Status> refuse = status -> {};
@@ -61,7 +64,8 @@ final class CallMemory extends ServerStreamTracer {
     /** How many more bytes the connection should queue. This reaches zero well before the connection is closed. */
     synchronized long room() {
         long own = connection == null ? 0 : connection.heldBytes().get();
-        return (budget.capacity - budget.used.get() - 2 * own) / 2;
+        long free = budget.capacity - budget.used.get();
+        return Math.min((free - 2 * own) / 2, free - budget.capacity / PART_RESERVED_FOR_SHORT_CALLS);
     }
 
     @Override
@@ -101,9 +105,9 @@ final class CallMemory extends ServerStreamTracer {
         }
     }
 
-    /** A stream that stays open has nothing queued at present. */
+    /** A telemetry stream has nothing queued at present. The limit on sessions covers the stream itself. */
     synchronized void drained() {
-        boolean unused = add(BYTES_PER_CALL - held);
+        boolean unused = add(-held);
     }
 
     @Override

@@ -19,8 +19,6 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The client of one call, as the broker sees it. It is open until the call is cancelled. Thread-safe. */
@@ -28,8 +26,6 @@ final class Caller implements Connection {
     private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
     private static final Metadata.Key<String> DATE = header("x-mq-date-time");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
-    private static final Pattern SIGNED =
-            Pattern.compile("Credential=([^,/\\s]+)\\S*?,.*Signature=((?:\\p{XDigit}{2})+)");
     private static final int MAX_CLIENT_ID_CHARS = 255;
 
     private final PeerConnection connection;
@@ -42,19 +38,18 @@ final class Caller implements Connection {
     Caller(PeerConnection connection, Metadata headers, BrokerCore core) {
         this.connection = connection;
         clientId = Objects.requireNonNullElse(headers.get(CLIENT_ID), "");
-        String authorization = headers.get(AUTHORIZATION);
-        Matcher signed = authorization == null ? null : SIGNED.matcher(authorization);
-        if (signed == null || !signed.find()) {
+        Authorization signed = Authorization.parse(headers.get(AUTHORIZATION));
+        if (signed == null) {
             accessKey = null;
             credential = null;
             return;
         }
-        accessKey = signed.group(1);
+        accessKey = signed.accessKey();
         Credential known = core.credential(accessKey);
         String date = headers.get(DATE);
         credential = known != null
                         && date != null
-                        && Signatures.isSignatureOf(date, HexFormat.of().parseHex(signed.group(2)), known)
+                        && Signatures.isSignatureOf(date, HexFormat.of().parseHex(signed.signature()), known)
                 ? known
                 : null;
     }
@@ -83,8 +78,10 @@ final class Caller implements Connection {
         try {
             core.checkAccess(this, Command.request(HeartBeat.SPEC.code(), 0, fields, Command.NO_BODY));
         } catch (RequestFailed refusal) {
+            connection.refused();
             throw new ApiException(Code.UNAUTHORIZED, refusal.remark().replace(HeartBeat.SPEC.name(), "call"));
         }
+        connection.admitted().set(true);
         if (clientId.isBlank() || clientId.length() > MAX_CLIENT_ID_CHARS) {
             throw new ApiException(
                     Code.CLIENT_ID_REQUIRED,

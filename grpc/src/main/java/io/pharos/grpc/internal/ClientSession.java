@@ -8,7 +8,7 @@ import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.ConsumeMessageDirectly;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
@@ -27,6 +27,8 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.access.AddressList;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +52,16 @@ final class ClientSession implements Connection {
     /** Clients reopen a broken stream after a second. */
     private static final long RECONNECT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** For a client whose calls have overtaken its settings. */
+    /** For a client that calls without a stream. Some SDKs reopen theirs only after minutes, or never. */
     private static final long WITHOUT_STREAM_NANOS = Duration.ofSeconds(90).toNanos();
 
     private static final int MAX_PENDING_COMMANDS = 16;
+
+    /** A client has a stream for each address by which it knows this broker. */
+    private static final int MAX_STREAMS = 4;
+
+    /** The Node.js SDK breaks its stream when a larger command arrives. */
+    private static final int MAX_NODE_COMMAND_BYTES = 4 << 20;
 
     private final BrokerCore core;
     private final Brokers brokers;
@@ -60,10 +69,15 @@ final class ClientSession implements Connection {
     private final Renewals renewals;
     private final Map<String, CompletableFuture<TelemetryCommand>> pending = new ConcurrentHashMap<>();
     private final SortedSet<String> producerGroups = new TreeSet<>();
+    private final Set<String> halfMessageTopics = new HashSet<>();
     private SortedMap<String, Membership> memberships = new TreeMap<>();
-    private Language language = Language.OTHER;
+    private volatile Language language = Language.OTHER;
+    private volatile long requestTimeoutMillis;
     private volatile Caller caller;
-    private volatile @Nullable Outlet stream;
+
+    /** The newest comes first. */
+    private volatile List<Outlet> streams = List.of();
+
     private volatile long heardNanos;
     private volatile long graceNanos = WITHOUT_STREAM_NANOS;
     private volatile boolean open = true;
@@ -85,9 +99,8 @@ final class ClientSession implements Connection {
         renewals = new Renewals(allRenewals, core.clock(), this::extend);
     }
 
-    private CompletableFuture<?> extend(Handles.Receipt receipt, long millis) {
-        return brokers.call(
-                caller, receipt.brokerName(), receipt.topic(), new ChangeInvisibleTime(receipt.ack(), millis, false));
+    private CompletableFuture<Reply> extend(Handles.Receipt receipt, RenewLease renewal) {
+        return brokers.call(caller, receipt.brokerName(), receipt.topic(), renewal);
     }
 
     Renewals renewals() {
@@ -97,11 +110,29 @@ final class ClientSession implements Connection {
     void heard(Caller by) {
         caller = by.detached();
         heardNanos = core.clock().monotonicNanos();
+        graceNanos = WITHOUT_STREAM_NANOS;
     }
 
-    CompletableFuture<?> attach(Outlet outlet, Settings settings) {
+    /** The request timeout of the client's settings; 0 if it is unknown. */
+    long requestTimeoutMillis() {
+        return requestTimeoutMillis;
+    }
+
+    /** Adds a stream, and ends the oldest if there are too many. */
+    void attach(Outlet outlet) {
+        List<Outlet> all;
         synchronized (this) {
-            stream = outlet;
+            all = Stream.concat(Stream.of(outlet), streams.stream()).distinct().toList();
+            streams = all.stream().limit(MAX_STREAMS).toList();
+        }
+        all.stream().skip(MAX_STREAMS).forEach(Outlet::end);
+        updateProducerGroups();
+    }
+
+    /** Registers the topics or the group of the settings. */
+    CompletableFuture<?> apply(Settings settings) {
+        synchronized (this) {
+            requestTimeoutMillis = Resources.millis(settings.getRequestTimeout());
             language = ClientSettings.languageOf(settings);
             memberships = ClientSettings.memberships(settings, core.clock().wallMillis());
             settings.getPublishing().getTopicsList().forEach(topic -> addProducerGroup(topic.getName()));
@@ -109,21 +140,68 @@ final class ClientSession implements Connection {
         return heartbeat();
     }
 
-    synchronized void detach(Outlet outlet) {
-        if (outlet.equals(stream)) {
-            stream = null;
+    void detach(Outlet outlet) {
+        synchronized (this) {
+            if (!streams.contains(outlet)) {
+                return;
+            }
+            streams = streams.stream().filter(other -> !other.equals(outlet)).toList();
             graceNanos = RECONNECT_NANOS;
             heardNanos = core.clock().monotonicNanos();
         }
+        updateProducerGroups();
     }
 
-    synchronized void forgetStream() {
-        stream = null;
+    synchronized void forgetStreams() {
+        streams = List.of();
+    }
+
+    /** Makes a consumer a member of its group until its settings arrive. */
+    synchronized void joinGroup(String group) {
+        if (memberships.isEmpty()) {
+            memberships = ClientSettings.memberships(group, new TreeMap<>());
+        }
     }
 
     /** Returns whether it is new. */
-    synchronized boolean addProducerGroup(String topic) {
+    private synchronized boolean addProducerGroup(String topic) {
         return producerGroups.size() < HeartBeatBody.MOST_GROUPS - 1 && producerGroups.add(topic);
+    }
+
+    /** Lets transaction checks for a topic reach a producer that did not declare it. */
+    void sendsHalfMessages(String topic) {
+        boolean added;
+        synchronized (this) {
+            added = addProducerGroup(topic);
+            if (producerGroups.contains(topic)) {
+                halfMessageTopics.add(topic);
+            }
+        }
+        if (added) {
+            CompletableFuture<?> unused = heartbeat();
+        }
+    }
+
+    /** The topics for which other masters must reach this producer through this broker. */
+    synchronized List<String> relayedTopics() {
+        if (streams.isEmpty()) {
+            return List.of();
+        }
+        return List.copyOf(brokers.isProxy() ? producerGroups : halfMessageTopics);
+    }
+
+    Request sign(Request request) {
+        return caller.sign(request);
+    }
+
+    /** A producer is registered only while it has a stream, so that checks go to those that can receive them. */
+    private void updateProducerGroups() {
+        synchronized (this) {
+            if (!open || producerGroups.isEmpty()) {
+                return;
+            }
+        }
+        CompletableFuture<?> unused = heartbeat();
     }
 
     /** Registers the client with the broker, or renews that. */
@@ -131,14 +209,15 @@ final class ClientSession implements Connection {
         HeartBeatBody body;
         Language spoken;
         synchronized (this) {
-            body = new HeartBeatBody(caller.clientId(), producerGroups, memberships, 0, false);
+            body = new HeartBeatBody(
+                    caller.clientId(), streams.isEmpty() ? new TreeSet<>() : producerGroups, memberships, 0, false);
             spoken = language;
         }
         return brokers.local(this, caller.sign(HeartBeat.of(body)), spoken);
     }
 
-    boolean isGone(long nowNanos) {
-        return !open || (stream == null && nowNanos - heardNanos > graceNanos);
+    boolean hasLeft(long nowNanos) {
+        return streams.isEmpty() && nowNanos - heardNanos > graceNanos;
     }
 
     /** The client has responded to a command. */
@@ -149,24 +228,28 @@ final class ClientSession implements Connection {
         }
     }
 
+    /** Fails unless a transaction check is written to an open stream, so that the broker does not count it. */
     @Override
     public CompletableFuture<Void> notify(Request request) {
-        if (!(request instanceof CheckTransactionState check)) {
-            // Pop needs no rebalancing.
-            return CompletableFuture.completedFuture(null);
-        }
+        // Pop needs no other notification, such as that of a rebalance.
+        return request instanceof CheckTransactionState check && !deliver(check)
+                ? unreachable()
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns whether the check was written to an open stream. */
+    boolean deliver(CheckTransactionState check) {
         MessageRecord half = Records.of(check.body()).get(0);
         String topic = Objects.requireNonNullElse(check.topic(), half.topic());
-        Handles.Transaction transaction =
-                new Handles.Transaction(brokers.ownName(), check.queueOffset(), check.physicalOffset());
+        Handles.Transaction transaction = new Handles.Transaction(
+                Objects.requireNonNullElse(check.brokerName(), brokers.ownName()),
+                check.queueOffset(),
+                check.physicalOffset());
         return send(TelemetryCommand.newBuilder()
-                        .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
-                                .setMessage(OutgoingMessages.of(
-                                        half,
-                                        Resource.newBuilder().setName(topic).build()))
-                                .setTransactionId(transaction.text(topic))))
-                ? CompletableFuture.completedFuture(null)
-                : unreachable();
+                .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
+                        .setMessage(OutgoingMessages.of(
+                                half, Resource.newBuilder().setName(topic).build()))
+                        .setTransactionId(transaction.text(topic))));
     }
 
     @Override
@@ -207,8 +290,9 @@ final class ClientSession implements Connection {
     }
 
     private boolean send(TelemetryCommand.Builder command) {
-        Outlet outlet = stream;
-        return outlet != null && outlet.send(command.setStatus(Statuses.OK).build());
+        TelemetryCommand built = command.setStatus(Statuses.OK).build();
+        return (language != Language.NODE_JS || built.getSerializedSize() <= MAX_NODE_COMMAND_BYTES)
+                && streams.stream().anyMatch(outlet -> outlet.send(built));
     }
 
     private static <T> CompletableFuture<T> unreachable() {
@@ -285,14 +369,11 @@ final class ClientSession implements Connection {
         return open;
     }
 
-    /** Ends the stream and the registration. The messages of a push consumer are released by {@link ClientSessions}. */
+    /** Ends the streams and the registration. The messages of a push consumer are released by {@link ClientSessions}. */
     @Override
     public void close() {
         open = false;
-        Outlet outlet = stream;
-        if (outlet != null) {
-            outlet.end();
-        }
+        streams.forEach(Outlet::end);
         core.closed(this);
     }
 }

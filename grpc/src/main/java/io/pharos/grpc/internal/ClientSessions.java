@@ -1,6 +1,8 @@
 package io.pharos.grpc.internal;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import apache.rocketmq.v2.Settings;
@@ -30,6 +32,8 @@ final class ClientSessions {
     private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
     private final AtomicInteger renewals = new AtomicInteger();
     private final Scheduler.Cancellation scanning;
+    private final CheckRelay relay;
+    private final Scheduler.Cancellation relaying;
     private final Map<ClientSession, Integer> settingsBytes = new HashMap<>();
     private long freeSettingsBytes;
 
@@ -40,6 +44,8 @@ final class ClientSessions {
         maxRenewals = heapBytes / HEAP_PER_RENEWAL;
         freeSettingsBytes = heapBytes / HEAP_PER_SETTINGS_BYTE;
         scanning = core.timer().every(SCAN_PERIOD, this::scan);
+        relay = new CheckRelay(core);
+        relaying = core.timer().every(CheckRelay.REFRESH_PERIOD, () -> relay.refresh(sessions.values()));
         core.metrics().gauge("pharos_grpc_clients", "Client ids with a gRPC session.", sessions::size);
     }
 
@@ -103,16 +109,19 @@ final class ClientSessions {
         }
     }
 
-    /** Lets transaction checks for a topic reach a producer that did not declare it. */
-    void produces(Caller caller, String topic) {
-        ClientSession session = of(caller);
-        if (session.addProducerGroup(topic)) {
-            CompletableFuture<?> unused = session.heartbeat();
-        }
+    /** The request timeout of the caller's settings; 0 if it is unknown. */
+    long requestTimeoutMillis(Caller caller) {
+        ClientSession session = sessions.get(caller.clientId());
+        return session == null ? 0 : session.requestTimeoutMillis();
     }
 
-    /** A heartbeat before the settings, as after a restart of the broker, succeeds too. */
-    CompletableFuture<HeartbeatResponse> heartbeat(Caller caller) {
+    /** A heartbeat without settings, as after a restart of the broker, succeeds too, and brings its group online. */
+    CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
+        if (request.getClientType() != ClientType.PRODUCER
+                && !request.getGroup().getName().isEmpty()) {
+            String group = Resources.group(request.getGroup());
+            of(caller).joinGroup(group);
+        }
         ClientSession session = sessions.get(caller.clientId());
         CompletableFuture<?> registered = CompletableFuture.completedFuture(null);
         if (session != null) {
@@ -127,7 +136,8 @@ final class ClientSessions {
         ClientSession session = sessions.get(caller.clientId());
         if (session != null) {
             // The client ends its stream itself; it would reopen one that the server ends.
-            session.forgetStream();
+            session.forgetStreams();
+            session.renewals().releaseAll();
             end(caller.clientId(), session);
         }
         return CompletableFuture.completedFuture(NotifyClientTerminationResponse.newBuilder()
@@ -138,7 +148,10 @@ final class ClientSessions {
     private void scan() {
         long now = core.clock().monotonicNanos();
         sessions.forEach((id, session) -> {
-            if (session.isGone(now)) {
+            if (!session.isOpen()) {
+                end(id, session);
+            } else if (session.hasLeft(now)) {
+                session.renewals().releaseAll();
                 end(id, session);
             } else {
                 session.renewals().renewDue();
@@ -146,17 +159,20 @@ final class ClientSessions {
         });
     }
 
+    /** A client that has not left may still work on its messages, so they stay invisible until their lease expires. */
     private void end(String id, ClientSession session) {
         if (sessions.remove(id, session)) {
             session.close();
             releaseSettings(session);
-            session.renewals().releaseAll();
+            session.renewals().removeAll();
         }
     }
 
     /** Ends all streams. Messages stay with their consumers, which can acknowledge them after a restart. */
     void close() {
         scanning.cancel();
+        relaying.cancel();
+        relay.close();
         sessions.values().forEach(ClientSession::close);
     }
 }

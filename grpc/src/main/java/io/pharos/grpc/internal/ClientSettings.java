@@ -75,6 +75,25 @@ final class ClientSettings {
         return settings.build();
     }
 
+    /** Only the values that the broker decides. The client's own fields may be large. */
+    static Settings serverPart(Settings completed) {
+        Settings.Builder part = Settings.newBuilder()
+                .setClientType(completed.getClientType())
+                .setBackoffPolicy(completed.getBackoffPolicy())
+                .setMetric(completed.getMetric());
+        if (completed.hasPublishing()) {
+            part.getPublishingBuilder()
+                    .setMaxBodySize(completed.getPublishing().getMaxBodySize())
+                    .setValidateMessageType(completed.getPublishing().getValidateMessageType());
+        } else {
+            part.getSubscriptionBuilder()
+                    .setFifo(completed.getSubscription().getFifo())
+                    .setReceiveBatchSize(completed.getSubscription().getReceiveBatchSize())
+                    .setLongPollingTimeout(completed.getSubscription().getLongPollingTimeout());
+        }
+        return part.build();
+    }
+
     /** Source of the JSON form: Apache RocketMQ's {@code GroupRetryPolicy}. */
     private static RetryPolicy.Builder retryPolicy(GroupConfig group, Language language) {
         String what = "groupRetryPolicy";
@@ -137,7 +156,10 @@ final class ClientSettings {
                             ? Subscription.toSql(topic, expression, version)
                             : Subscription.toTags(topic, expression, version));
         }
-        String group = settings.getSubscription().getGroup().getName();
+        return memberships(settings.getSubscription().getGroup().getName(), subscriptions);
+    }
+
+    static SortedMap<String, Membership> memberships(String group, SortedMap<String, Subscription> subscriptions) {
         return new TreeMap<>(Map.of(
                 group,
                 new Membership(group, "CONSUME_POP", "CLUSTERING", "CONSUME_FROM_LAST_OFFSET", false, subscriptions)));

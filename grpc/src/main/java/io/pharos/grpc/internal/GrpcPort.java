@@ -29,6 +29,10 @@ public final class GrpcPort {
      * @throws IOException if it cannot be bound
      */
     public static void open(BrokerCore broker, int port) throws IOException {
+        open(broker, port, Runtime.getRuntime().maxMemory());
+    }
+
+    static void open(BrokerCore broker, int port, long heapBytes) throws IOException {
         BrokerConfig config = broker.config();
         String address = config.get(ServerKeys.BIND_ADDRESS);
         ServerSocketChannel socket = ServerSocketChannel.open();
@@ -41,7 +45,7 @@ public final class GrpcPort {
         }
         int bound = socket.socket().getLocalPort();
         CompletableFuture<Runnable> stop = CompletableFuture.supplyAsync(
-                        () -> serve(broker, socket), task -> new Thread(task, "grpc-start").start())
+                        () -> serve(broker, socket, heapBytes), task -> new Thread(task, "grpc-start").start())
                 .exceptionally(failure -> {
                     LOG.error("gRPC server not started port=[{}]", bound, failure);
                     close(socket);
@@ -51,9 +55,9 @@ public final class GrpcPort {
         broker.serveGrpc(bound, () -> stop.join().run());
     }
 
-    private static Runnable serve(BrokerCore broker, ServerSocketChannel socket) {
+    private static Runnable serve(BrokerCore broker, ServerSocketChannel socket, long heapBytes) {
         try {
-            return new GrpcServer(broker, socket)::close;
+            return new GrpcServer(broker, socket, heapBytes)::close;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -67,7 +67,9 @@ final class GrpcServer {
         }
     }
 
-    GrpcServer(BrokerCore core, ServerSocketChannel socket) throws IOException {
+    /** The limits derive from {@code heap}, in bytes. */
+    GrpcServer(BrokerCore core, ServerSocketChannel socket, long heap) throws IOException {
+        core.portGuard().prepareTls();
         GRPC_LOG.setLevel(Level.SEVERE);
         System.setProperty(ACCEPT_OLD_GENERATED_CODE, "true");
         BrokerConfig config = core.config();
@@ -80,7 +82,6 @@ final class GrpcServer {
                                 Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
                 new DefaultThreadFactory("grpc", true),
                 NioIoHandler.newFactory());
-        long heap = Runtime.getRuntime().maxMemory();
         int maxRequestBytes = config.whole(ServerKeys.FRAME_LIMIT);
         Brokers brokers = new Brokers(core);
         sessions = new ClientSessions(core, brokers, heap);

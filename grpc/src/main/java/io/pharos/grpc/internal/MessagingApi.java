@@ -54,7 +54,7 @@ final class MessagingApi {
         this.core = core;
         this.sessions = sessions;
         statuses = new Statuses(core.clock());
-        routes = new Routes(core, brokers.ownName());
+        routes = new Routes(core, brokers);
         producing = new Producing(core, brokers, sessions, statuses);
         receiving = new Receiving(core, brokers, sessions, inflating);
         acknowledging = new Acknowledging(brokers, sessions, statuses);
@@ -78,7 +78,7 @@ final class MessagingApi {
                 QueryAssignmentResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getHeartbeatMethod(),
-                (request, caller) -> sessions.heartbeat(caller),
+                (request, caller) -> sessions.heartbeat(request, caller),
                 HeartbeatResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getNotifyClientTerminationMethod(),
@@ -107,7 +107,8 @@ final class MessagingApi {
         singleRequest(MessagingServiceGrpc.getReceiveMessageMethod(), this::receive);
         service.addMethod(
                 unparsed(MessagingServiceGrpc.getTelemetryMethod()),
-                (call, headers) -> new TelemetryStream(new ApiCall<>(call, headers, core), core, sessions, statuses));
+                (call, headers) ->
+                        new TelemetryStream(new ApiCall<>(call, headers, core), core, sessions, statuses).open());
         return service.build();
     }
 
@@ -116,7 +117,7 @@ final class MessagingApi {
             BiFunction<Q, Caller, CompletableFuture<R>> handler,
             Function<R, Status> statusOf) {
         singleRequest(method, (request, call) -> {
-            CompletableFuture<R> unused = admitted(call, () -> handler.apply(request.get(), call.caller()))
+            CompletableFuture<R> unused = attempt(() -> handler.apply(request.get(), call.caller()))
                     .whenComplete((result, failure) -> {
                         R response = result != null ? result : refusal(method, statuses.of(failure));
                         count(method, statusOf.apply(response));
@@ -135,13 +136,11 @@ final class MessagingApi {
     }
 
     private void receive(Supplier<ReceiveMessageRequest> request, ApiCall<ReceiveMessageResponse> call) {
-        CompletableFuture<List<Message>> unused = admitted(
-                        call,
-                        () -> receiving.receive(
-                                request.get(),
-                                call.caller(),
-                                call.memory(),
-                                Context.current().getDeadline()))
+        CompletableFuture<List<Message>> unused = attempt(() -> receiving.receive(
+                        request.get(),
+                        call.caller(),
+                        call.memory(),
+                        Context.current().getDeadline()))
                 .whenComplete((messages, failure) -> {
                     Status status = messages != null && messages.isEmpty()
                             ? Statuses.of(Code.TOO_MANY_REQUESTS, "earlier responses have not been read")
@@ -163,9 +162,8 @@ final class MessagingApi {
                 });
     }
 
-    private <T> CompletableFuture<T> admitted(ApiCall<?> call, Supplier<CompletableFuture<T>> handler) {
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> handler) {
         try {
-            call.caller().admit(core);
             return handler.get();
         } catch (RuntimeException refusal) {
             return CompletableFuture.failedFuture(refusal);
@@ -177,13 +175,22 @@ final class MessagingApi {
                 .build();
     }
 
-    /** The handler parses the request once the caller is admitted. */
+    /** The request is read only if the caller is admitted. Otherwise its supplier throws the refusal. */
     private <Q extends com.google.protobuf.Message, R> void singleRequest(
             MethodDescriptor<Q, R> method, BiConsumer<Supplier<Q>, ApiCall<R>> handler) {
         RequestParser<Q> parser = new RequestParser<>(method);
         service.addMethod(unparsed(method), (ServerCall<byte[], R> serverCall, Metadata headers) -> {
             ApiCall<R> call = new ApiCall<>(serverCall, headers, core);
-            call.requestMessage();
+            try {
+                call.caller().admit(core);
+                call.requestMessage();
+            } catch (ApiException refusal) {
+                handler.accept(
+                        () -> {
+                            throw refusal;
+                        },
+                        call);
+            }
             return new ServerCall.Listener<byte[]>() {
                 private boolean received;
 

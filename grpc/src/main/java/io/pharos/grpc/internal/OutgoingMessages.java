@@ -44,7 +44,7 @@ final class OutgoingMessages {
                 .setStoreHost(record.storeHost().toString())
                 .setQueueId(record.queueId())
                 .setQueueOffset(record.queueOffset())
-                .setDeliveryAttempt(record.reconsumeTimes() + 1);
+                .setDeliveryAttempt(Math.max(0, Math.min(record.reconsumeTimes(), Integer.MAX_VALUE - 1)) + 1);
         Map<String, String> properties = MessageProperties.parse(record.properties());
         properties.forEach((name, value) -> {
             if (ReservedProperties.isHidden(name)) {

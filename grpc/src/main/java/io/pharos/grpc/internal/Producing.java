@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** SendMessage, EndTransaction and RecallMessage. Thread-safe. */
@@ -44,12 +45,14 @@ final class Producing {
     private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
+    private final RecentRoutes recentRoutes;
 
     Producing(BrokerCore core, Brokers brokers, ClientSessions sessions, Statuses statuses) {
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
         this.statuses = statuses;
+        recentRoutes = new RecentRoutes(core);
     }
 
     /** Nothing is stored unless all messages are valid. */
@@ -70,14 +73,13 @@ final class Producing {
             IncomingMessage checked = IncomingMessage.of(message, maxBodyBytes);
             checkType(checked.type(), own);
             if (checked.type() == MessageType.TRANSACTION) {
-                sessions.produces(caller, topic);
+                sessions.of(caller).sendsHalfMessages(topic);
             }
             needsRoute |= checked.type() == MessageType.FIFO;
             messages.add(checked);
         }
-        return needsRoute
-                ? core.cluster().cachedRoute(topic).thenCompose(route -> send(messages, caller, own, route))
-                : send(messages, caller, own, Optional.empty());
+        return (needsRoute ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic))
+                .thenCompose(route -> send(messages, caller, own, route));
     }
 
     private static void checkType(MessageType type, @Nullable TopicConfig topic) {
@@ -108,7 +110,7 @@ final class Producing {
             // A FIFO message must not overtake an earlier one of the call.
             CompletableFuture<SendResultEntry> stored = message.type() == MessageType.FIFO
                     ? all.thenCompose(earlier -> store(message, target, caller))
-                    : store(message, target, caller);
+                    : storeAnywhere(message, target, caller, route);
             all = all.thenAcceptBoth(stored, (earlier, entry) -> response.addEntries(entry));
         }
         return all.thenApply(done -> response.setStatus(Statuses.ofAll(response.getEntriesList().stream()
@@ -124,15 +126,10 @@ final class Producing {
     private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
         String topic = message.message().getTopic().getName();
         boolean fifo = message.type() == MessageType.FIFO;
-        if (own != null && !fifo) {
+        List<QueueData> writable = writable(route);
+        if (own != null && !fifo && !isBypassed(route, writable)) {
             return new MessageQueue(topic, brokers.ownName(), -1);
         }
-        List<QueueData> writable = route.stream()
-                .flatMap(known -> known.queues().stream()
-                        .filter(queues -> (queues.permission() & Permission.WRITE) != 0
-                                && Brokers.masterOf(known, queues.brokerName()).isPresent()))
-                .sorted(Comparator.comparing(QueueData::brokerName))
-                .toList();
         if (own != null && !core.cluster().hasNameServers()) {
             writable = List.of(new QueueData(brokers.ownName(), 0, own.writeQueues(), own.permission(), 0));
         }
@@ -155,6 +152,43 @@ final class Producing {
             index -= writable.get(broker++).writeQueues();
         }
         return new MessageQueue(topic, writable.get(broker).brokerName(), index);
+    }
+
+    /** Sorted by broker name. */
+    private static List<QueueData> writable(Optional<TopicRoute> route) {
+        return route.stream()
+                .flatMap(known -> known.queues().stream()
+                        .filter(queues -> (queues.permission() & Permission.WRITE) != 0
+                                && queues.writeQueues() > 0
+                                && Brokers.masterOf(known, queues.brokerName()).isPresent()))
+                .sorted(Comparator.comparing(QueueData::brokerName))
+                .toList();
+    }
+
+    /** Whether the route sends writes past this broker, as after a fence. The Go and Rust SDKs ignore that. */
+    private boolean isBypassed(Optional<TopicRoute> route, List<QueueData> writable) {
+        Predicate<QueueData> isOwn = queues -> queues.brokerName().equals(brokers.ownName());
+        return !writable.isEmpty()
+                && writable.stream().noneMatch(isOwn)
+                && route.orElseThrow().queues().stream().anyMatch(isOwn);
+    }
+
+    /** Tries a second broker if the first is read-only and the route does not show it yet. Rust's SDK does not retry. */
+    private CompletableFuture<SendResultEntry> storeAnywhere(
+            IncomingMessage message, MessageQueue target, Caller caller, Optional<TopicRoute> route) {
+        return store(message, target, caller).thenCompose(entry -> {
+            List<QueueData> others = entry.getStatus().getCode() != Code.FORBIDDEN
+                    ? List.of()
+                    : writable(route).stream()
+                            .filter(queues -> !queues.brokerName().equals(target.brokerName()))
+                            .toList();
+            if (others.isEmpty()) {
+                return CompletableFuture.completedFuture(entry);
+            }
+            String other = others.get(ThreadLocalRandom.current().nextInt(others.size()))
+                    .brokerName();
+            return store(message, new MessageQueue(target.topic(), other, -1), caller);
+        });
     }
 
     private CompletableFuture<SendResultEntry> store(IncomingMessage message, MessageQueue target, Caller caller) {

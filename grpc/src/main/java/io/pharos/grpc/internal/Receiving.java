@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.FilterType;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.Resource;
 import io.grpc.Deadline;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -33,6 +34,12 @@ final class Receiving {
     /** The most body bytes of a response, except that its first message may have any size. */
     private static final long MAX_RESPONSE_BYTES = 8 << 20;
 
+    /**
+     * A client may be unable to receive a message of this size. It therefore has a response of its own, and a cancelled
+     * call counts as its delivery attempt. In the end it becomes a dead letter, and no other message shares its fate.
+     */
+    private static final int LARGE_BODY_BYTES = 1 << 20;
+
     private final BrokerCore core;
     private final Brokers brokers;
     private final ClientSessions sessions;
@@ -52,10 +59,11 @@ final class Receiving {
      */
     CompletableFuture<List<Message>> receive(
             ReceiveMessageRequest request, Caller caller, CallMemory memory, @Nullable Deadline deadline) {
-        PopMessage pop = popOf(request, deadline);
+        PopMessage pop = popOf(request, caller, deadline);
         if (memory.room() <= 0) {
             throw new ApiException(
-                    Code.TOO_MANY_REQUESTS, "earlier responses on this connection have not been read; read them first");
+                    Code.TOO_MANY_REQUESTS,
+                    "too many receives are open, or their responses have not been read; read them, or raise PHAROS_HEAP");
         }
         Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
         String named = request.getMessageQueue().getBroker().getName();
@@ -73,9 +81,10 @@ final class Receiving {
                 });
     }
 
-    private PopMessage popOf(ReceiveMessageRequest request, @Nullable Deadline deadline) {
+    private PopMessage popOf(ReceiveMessageRequest request, Caller caller, @Nullable Deadline deadline) {
         String group = Resources.group(request.getGroup());
-        String topic = Resources.topic(request.getMessageQueue().getTopic());
+        String topic =
+                Resources.repeatable(request.getMessageQueue().getTopic()).getName();
         if (request.getBatchSize() < 1) {
             throw new ApiException(Code.BAD_REQUEST, "batch_size must be at least 1");
         }
@@ -89,7 +98,14 @@ final class Receiving {
             throw new ApiException(Code.ILLEGAL_POLLING_TIME, "long_polling_timeout must not be negative");
         }
         if (deadline != null) {
-            waitMillis = Math.min(waitMillis, deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MILLIS);
+            long remainingMillis = deadline.timeRemaining(TimeUnit.MILLISECONDS);
+            long freeMillis = RESPONSE_MILLIS;
+            if (!request.hasLongPollingTimeout()) {
+                // The deadline is then the client's wait plus its request timeout, of which half stays free.
+                long timeoutMillis = sessions.requestTimeoutMillis(caller);
+                freeMillis = Math.max(freeMillis, (timeoutMillis > 0 ? timeoutMillis : remainingMillis) / 2);
+            }
+            waitMillis = Math.min(waitMillis, remainingMillis - freeMillis);
         }
         GroupConfig config = core.group(group);
         // The queue id is ignored, as by Apache RocketMQ's proxy: some clients only ever name queue 0.
@@ -116,6 +132,9 @@ final class Receiving {
         private final List<MessageRecord> records;
         private final List<Handles.Receipt> receipts;
 
+        /** Whether the first message is large or cannot be converted, so that its delivery counts in any case. */
+        private boolean firstCounts;
+
         Delivery(ReceiveMessageRequest request, PopMessage pop, String brokerName, Caller caller, Reply popped) {
             this.request = request;
             this.caller = caller;
@@ -137,10 +156,26 @@ final class Receiving {
         /** The first messages, as far as the client still waits and reads. */
         List<Message> convert(CallMemory memory, @Nullable Renewals renewals) {
             List<Message> messages = new ArrayList<>(records.size());
+            Resource topic = Resources.repeatable(request.getMessageQueue().getTopic());
             long room = Math.min(memory.room(), MAX_RESPONSE_BYTES);
             for (int i = 0; i < records.size() && room > 0 && caller.isOpen(); i++) {
-                Message.Builder message = OutgoingMessages.of(
-                        records.get(i), request.getMessageQueue().getTopic());
+                Message.Builder message;
+                try {
+                    message = OutgoingMessages.of(records.get(i), topic);
+                } catch (RuntimeException unconvertible) {
+                    if (i > 0) {
+                        break;
+                    }
+                    firstCounts = true;
+                    throw unconvertible;
+                }
+                if (message.getBody().size() >= LARGE_BODY_BYTES) {
+                    if (i > 0) {
+                        break;
+                    }
+                    firstCounts = true;
+                    room = 0;
+                }
                 String handle = receipts.get(i).text();
                 message.getSystemPropertiesBuilder()
                         .setReceiptHandle(handle)
@@ -163,25 +198,26 @@ final class Receiving {
             if (lent != null) {
                 lent.release();
             }
-            giveBack(caller, receipts.subList(delivered, receipts.size()));
-            giveBackIfAborted(caller, receipts.subList(0, delivered));
+            int kept = firstCounts ? 1 : delivered;
+            giveBack(caller, receipts.subList(kept, receipts.size()), false);
+            giveBackIfAborted(caller, receipts.subList(0, kept), firstCounts);
         }
     }
 
     /** Keeps only the receipts, not the records. */
-    private void giveBackIfAborted(Caller caller, List<Handles.Receipt> receipts) {
-        caller.whenAborted(() -> giveBack(caller, receipts));
+    private void giveBackIfAborted(Caller caller, List<Handles.Receipt> receipts, boolean counts) {
+        caller.whenAborted(() -> giveBack(caller, receipts, counts));
     }
 
-    /** Makes messages that did not reach the client visible again, without counting an attempt. */
-    private void giveBack(Caller caller, List<Handles.Receipt> receipts) {
+    /** Makes messages that did not reach the client visible again. {@code counts} makes that a delivery attempt. */
+    private void giveBack(Caller caller, List<Handles.Receipt> receipts, boolean counts) {
         for (Handles.Receipt receipt : receipts) {
             sessions.stopRenewing(caller, receipt.text());
             CompletableFuture<Reply> unused = brokers.call(
                     caller.detached(),
                     receipt.brokerName(),
                     receipt.topic(),
-                    new ChangeInvisibleTime(receipt.ack(), 0, true));
+                    new ChangeInvisibleTime(receipt.ack(), 0, !counts));
         }
     }
 }

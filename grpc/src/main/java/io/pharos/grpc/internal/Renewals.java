@@ -1,8 +1,10 @@
 package io.pharos.grpc.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.frontend.internal.RenewLease;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.PopCodes;
-import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.Reply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,15 +27,17 @@ final class Renewals {
     private final Map<String, Held> held = new ConcurrentHashMap<>();
     private final AtomicInteger total;
     private final Clock clock;
-    private final BiFunction<Handles.Receipt, Long, CompletableFuture<?>> extend;
+    private final BiFunction<Handles.Receipt, RenewLease, CompletableFuture<Reply>> broker;
 
     private static final class Held {
         final Handles.Receipt receipt;
         final long sinceNanos;
         volatile long dueNanos;
+        volatile long visibleAt;
 
         Held(Handles.Receipt receipt, long nowNanos) {
             this.receipt = receipt;
+            visibleAt = receipt.receipt().popTime() + LEASE_MILLIS;
             sinceNanos = nowNanos;
             dueNanos = nowNanos + RENEW_AFTER_NANOS;
         }
@@ -43,12 +47,15 @@ final class Renewals {
      * Holds nothing yet.
      *
      * @param total counts the messages of all consumers
-     * @param extend sets a message's invisible time in milliseconds
+     * @param broker sends a renewal to the broker of a message
      */
-    Renewals(AtomicInteger total, Clock clock, BiFunction<Handles.Receipt, Long, CompletableFuture<?>> extend) {
+    Renewals(
+            AtomicInteger total,
+            Clock clock,
+            BiFunction<Handles.Receipt, RenewLease, CompletableFuture<Reply>> broker) {
         this.total = total;
         this.clock = clock;
-        this.extend = extend;
+        this.broker = broker;
     }
 
     int size() {
@@ -76,27 +83,36 @@ final class Renewals {
                 remove(handle);
             } else if (now - message.dueNanos >= 0) {
                 message.dueNanos = now + RENEW_AFTER_NANOS;
-                CompletableFuture<?> unused = extend.apply(message.receipt, LEASE_MILLIS)
-                        .whenComplete((renewed, failure) -> {
-                            if (failure != null && isLost(Statuses.causeOf(failure))) {
-                                remove(handle);
-                            } else if (failure != null) {
-                                message.dueNanos = now + RETRY_AFTER_NANOS;
-                            }
-                        });
+                CompletableFuture<?> unused = extend(message, LEASE_MILLIS).whenComplete((renewed, failure) -> {
+                    if (Statuses.isRefusal(failure, PopCodes.NO_MESSAGE)) {
+                        remove(handle);
+                    } else if (failure != null) {
+                        message.dueNanos = now + RETRY_AFTER_NANOS;
+                    }
+                });
             }
         });
     }
 
-    private static boolean isLost(Throwable failure) {
-        return failure instanceof RequestFailed refusal && refusal.code() == PopCodes.NO_MESSAGE;
+    /** Fails if the consumer has changed the invisible time itself, which it may do through any broker. */
+    private CompletableFuture<?> extend(Held message, long millis) {
+        ChangeInvisibleTime change = new ChangeInvisibleTime(message.receipt.ack(), millis, false);
+        return broker.apply(message.receipt, new RenewLease(change, message.visibleAt))
+                .thenAccept(reply -> {
+                    ChangeInvisibleTime.Answer renewed = ChangeInvisibleTime.Answer.from(reply.ext());
+                    message.visibleAt = renewed.popTime() + renewed.invisibleMillis();
+                });
+    }
+
+    void removeAll() {
+        held.keySet().forEach(this::remove);
     }
 
     /** The consumer has left, so others may have its messages. */
     void releaseAll() {
         held.forEach((handle, message) -> {
             if (remove(handle)) {
-                CompletableFuture<?> unused = extend.apply(message.receipt, RELEASE_MILLIS);
+                CompletableFuture<?> unused = extend(message, RELEASE_MILLIS);
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.Resource;
 import io.pharos.broker.group.Groups;
 import io.pharos.protocol.route.Names;
@@ -9,6 +10,11 @@ import io.pharos.protocol.route.Names;
 final class Resources {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long MAX_SECONDS = Long.MAX_VALUE / 4_000;
+    private static final int MAX_NAME_CHARS = 255;
+    private static final int MAX_ADDRESSES = 32;
+
+    /** The end of the year 9999. */
+    private static final long MAX_TIMESTAMP_MILLIS = 253_402_300_799_999L;
 
     private Resources() {}
 
@@ -26,6 +32,36 @@ final class Resources {
             throw new ApiException(Code.ILLEGAL_CONSUMER_GROUP, problem);
         }
         return resource.getName();
+    }
+
+    /** A topic for a response that repeats it many times, so its size is limited. */
+    static Resource repeatable(Resource topic) {
+        if (topic.getResourceNamespace().length() > MAX_NAME_CHARS) {
+            throw new ApiException(
+                    Code.ILLEGAL_TOPIC, "a namespace must have at most " + MAX_NAME_CHARS + " characters");
+        }
+        return Resource.newBuilder()
+                .setName(topic(topic))
+                .setResourceNamespace(topic.getResourceNamespace())
+                .build();
+    }
+
+    /** An access point for a response that repeats it many times, so its size is limited. */
+    static Endpoints repeatable(Endpoints accessPoint) {
+        if (accessPoint.getAddressesCount() > MAX_ADDRESSES
+                || accessPoint.getAddressesList().stream()
+                        .anyMatch(address -> address.getHost().length() > MAX_NAME_CHARS)) {
+            throw new ApiException(
+                    Code.ILLEGAL_ACCESS_POINT,
+                    "the endpoints must be at most " + MAX_ADDRESSES + " addresses, with host names of at most "
+                            + MAX_NAME_CHARS + " characters");
+        }
+        Endpoints.Builder copy = Endpoints.newBuilder().setSchemeValue(accessPoint.getSchemeValue());
+        accessPoint
+                .getAddressesList()
+                .forEach(address ->
+                        copy.addAddressesBuilder().setHost(address.getHost()).setPort(address.getPort()));
+        return copy.build();
     }
 
     static long millis(com.google.protobuf.Duration duration) {
@@ -47,7 +83,9 @@ final class Resources {
                 .build();
     }
 
-    static com.google.protobuf.Timestamp timestamp(long millis) {
+    /** A producer can store any time, but an SDK fails a whole response for one outside the range of protobuf. */
+    static com.google.protobuf.Timestamp timestamp(long anyMillis) {
+        long millis = Math.max(0, Math.min(anyMillis, MAX_TIMESTAMP_MILLIS));
         return com.google.protobuf.Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(millis, 1_000))
                 .setNanos((int) (Math.floorMod(millis, 1_000) * NANOS_PER_MILLI))

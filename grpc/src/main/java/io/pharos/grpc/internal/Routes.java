@@ -46,15 +46,17 @@ final class Routes {
 
     private final BrokerCore core;
     private final String ownName;
+    private final boolean proxy;
     private final LogLimiter noise;
     private final AsyncCache<List<String>, GetGrpcEndpoint.Answer> endpoints;
 
     /** {@code isSelf} is false on a slave, which has the name of its master. */
     private record Master(QueueData queues, GetGrpcEndpoint.Answer endpoint, boolean isSelf) {}
 
-    Routes(BrokerCore core, String ownName) {
+    Routes(BrokerCore core, Brokers brokers) {
         this.core = core;
-        this.ownName = ownName;
+        ownName = brokers.ownName();
+        proxy = brokers.isProxy();
         noise = new LogLimiter(core.clock(), "brokers without gRPC", Duration.ofMinutes(5), 5);
         endpoints = Caffeine.newBuilder()
                 .executor(Runnable::run)
@@ -97,8 +99,10 @@ final class Routes {
         });
     }
 
-    private CompletableFuture<List<MessageQueue>> queues(Resource resource, Endpoints accessPoint) {
-        String topic = Resources.topic(resource);
+    private CompletableFuture<List<MessageQueue>> queues(Resource requested, Endpoints used) {
+        Resource resource = Resources.repeatable(requested);
+        Endpoints accessPoint = Resources.repeatable(used);
+        String topic = resource.getName();
         return masters(topic).thenApply(masters -> {
             if (masters.isEmpty()) {
                 throw new ApiException(
@@ -107,9 +111,14 @@ final class Routes {
                                 + topic + "', or set grpcServerPort on its brokers");
             }
             // The address that reached this broker is known to work, also through a port mapping.
-            boolean repeat = masters.size() == 1 && masters.get(0).isSelf && accessPoint.getAddressesCount() == 1;
+            boolean repeat = proxy
+                    ? accessPoint.getAddressesCount() > 0
+                    : masters.size() == 1 && masters.get(0).isSelf && accessPoint.getAddressesCount() == 1;
             return masters.stream()
-                    .flatMap(master -> queuesOf(master, resource, repeat ? accessPoint : endpointsOf(master.endpoint)))
+                    .flatMap(master -> queuesOf(
+                            master,
+                            resource,
+                            repeat ? accessPoint : endpointsOf(proxy ? core.grpcEndpoint(topic) : master.endpoint)))
                     .toList();
         });
     }
@@ -133,9 +142,14 @@ final class Routes {
             return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
                     .thenApply(all -> masters.stream()
                             .map(CompletableFuture::join)
-                            .filter(master -> master.endpoint.port() > 0)
+                            .filter(master -> isUsable(master.endpoint))
                             .toList());
         });
+    }
+
+    /** A proxy forwards calls to any Pharos broker, also to one without a gRPC port. */
+    private boolean isUsable(GetGrpcEndpoint.Answer endpoint) {
+        return proxy ? !endpoint.equals(NO_ENDPOINT) : endpoint.port() > 0;
     }
 
     private boolean isOwn(String address) {
@@ -155,7 +169,7 @@ final class Routes {
                                     response != null && response.code() == ResponseCode.SUCCESS
                                             ? GetGrpcEndpoint.Answer.from(response.ext())
                                             : NO_ENDPOINT;
-                            if (endpoint.port() == 0 && noise.allows()) {
+                            if (!isUsable(endpoint) && noise.allows()) {
                                 LOG.warn(
                                         "gRPC clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
                                         Quoted.bounded(address),

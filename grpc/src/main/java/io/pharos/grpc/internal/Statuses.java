@@ -30,7 +30,9 @@ final class Statuses {
     }
 
     static Status of(Code code, String message) {
-        return Status.newBuilder().setCode(code).setMessage(message).build();
+        // Programs look for this name in the text, because the SDKs' exceptions do not expose the code.
+        String text = code == Code.INVALID_RECEIPT_HANDLE ? code.name() + ": " + message : message;
+        return Status.newBuilder().setCode(code).setMessage(text).build();
     }
 
     /** The status of a call, or of one of its entries; OK for null. */
@@ -63,6 +65,11 @@ final class Statuses {
 
     static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Whether the broker has refused a request with a response code. */
+    static boolean isRefusal(@Nullable Throwable failure, int responseCode) {
+        return failure != null && causeOf(failure) instanceof RequestFailed refusal && refusal.code() == responseCode;
     }
 
     /** The status of a call with several entries. */

@@ -1,6 +1,7 @@
 package io.pharos.grpc.internal;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The Telemetry call: settings from the client, commands to it, and their results. */
 final class TelemetryStream extends ServerCall.Listener<byte[]> implements ClientSession.Outlet {
-    private static final Duration SETTINGS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration FIRST_REPEAT = Duration.ofMillis(100);
+    private static final Duration LAST_REPEAT = Duration.ofSeconds(30);
     private static final RequestParser<TelemetryCommand> PARSER =
             new RequestParser<>(MessagingServiceGrpc.getTelemetryMethod());
 
@@ -22,7 +24,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     private final BrokerCore core;
     private final ClientSessions sessions;
     private final Statuses statuses;
-    private final Scheduler.Cancellation timeout;
+    private volatile Scheduler.@Nullable Cancellation repeating;
     private volatile @Nullable ClientSession session;
 
     TelemetryStream(ApiCall<TelemetryCommand> call, BrokerCore core, ClientSessions sessions, Statuses statuses) {
@@ -30,13 +32,26 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         this.core = core;
         this.sessions = sessions;
         this.statuses = statuses;
-        timeout = core.timer()
-                .schedule(
-                        SETTINGS_TIMEOUT,
-                        () -> refuse(Statuses.of(
-                                Code.UNRECOGNIZED_CLIENT_TYPE,
-                                "no settings arrived within " + SETTINGS_TIMEOUT.toSeconds() + " s; send them first")));
-        call.requestMessage();
+    }
+
+    /** Joins the caller's session. The settings may follow much later: the Python SDK writes them after 5 minutes. */
+    TelemetryStream open() {
+        try {
+            call.caller().admit(core);
+            ClientSession unused = join();
+            call.memory().drained();
+            call.requestMessage();
+        } catch (RuntimeException failure) {
+            refuse(statuses.of(failure));
+        }
+        return this;
+    }
+
+    private ClientSession join() {
+        ClientSession joined = sessions.of(call.caller());
+        session = joined;
+        joined.attach(this);
+        return joined;
     }
 
     @Override
@@ -69,18 +84,38 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
 
     private void onSettings(Settings sent) {
         Settings completed = ClientSettings.complete(sent, core);
-        timeout.cancel();
-        ClientSession joined = sessions.of(call.caller());
+        ClientSession joined = join();
         sessions.reserveSettings(joined, sent);
-        session = joined;
         // Heartbeat calls report a registration that fails.
-        CompletableFuture<?> unused = joined.attach(this, sent);
-        if (!send(TelemetryCommand.newBuilder()
-                .setStatus(Statuses.OK)
-                .setSettings(completed)
-                .build())) {
+        CompletableFuture<?> unused = joined.apply(sent);
+        if (!send(command(completed))) {
             throw new ApiException(Code.TOO_MANY_REQUESTS, "the client does not read its telemetry stream");
         }
+        Scheduler.Cancellation earlier = repeating;
+        if (earlier != null) {
+            earlier.cancel();
+        } else if (sent.getUserAgent().getLanguage() == Language.NODE_JS) {
+            repeat(command(ClientSettings.serverPart(completed)), FIRST_REPEAT);
+        }
+    }
+
+    private static TelemetryCommand command(Settings settings) {
+        return TelemetryCommand.newBuilder()
+                .setStatus(Statuses.OK)
+                .setSettings(settings)
+                .build();
+    }
+
+    /**
+     * The Node.js SDK starts only when settings arrive after its last route response. Another broker may serve those
+     * routes, so the settings are repeated at growing intervals.
+     */
+    private void repeat(TelemetryCommand settings, Duration delay) {
+        repeating = core.timer().schedule(delay, () -> {
+            if (send(settings) && delay.multipliedBy(2).compareTo(LAST_REPEAT) <= 0) {
+                repeat(settings, delay.multipliedBy(2));
+            }
+        });
     }
 
     private void refuse(Status status) {
@@ -126,7 +161,6 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     }
 
     private void detach() {
-        timeout.cancel();
         ClientSession known = session;
         if (known != null) {
             known.detach(this);

@@ -3,11 +3,13 @@ package io.pharos.grpc.internal;
 import static io.pharos.grpc.internal.GrpcRig.GROUP;
 import static io.pharos.grpc.internal.GrpcRig.TOPIC;
 import static io.pharos.grpc.internal.GrpcRig.ack;
+import static io.pharos.grpc.internal.GrpcRig.assertStatus;
 import static io.pharos.grpc.internal.GrpcRig.message;
 import static io.pharos.grpc.internal.GrpcRig.receive;
 import static io.pharos.grpc.internal.GrpcRig.receiveRequest;
 import static io.pharos.grpc.internal.GrpcRig.send;
 import static io.pharos.grpc.internal.GrpcRig.stub;
+import static io.pharos.grpc.internal.GrpcRig.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,7 +44,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
@@ -52,9 +53,6 @@ import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.testkit.TestPorts;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,18 +79,8 @@ class GrpcApiTest {
     @TempDir
     Path directory;
 
-    private final AtomicLong skippedMillis = new AtomicLong();
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return Clock.system().wallMillis() + skippedMillis.get();
-        }
-
-        @Override
-        public long monotonicNanos() {
-            return Clock.system().monotonicNanos() + skippedMillis.get() * 1_000_000;
-        }
-    };
+    private final GrpcRig.SkippingClock clock = new GrpcRig.SkippingClock();
+    private final AtomicLong skippedMillis = clock.skippedMillis;
 
     private GrpcRig rig;
     private Channel client;
@@ -155,11 +143,6 @@ class GrpcApiTest {
         assertStatus(send(client, message), code, cause);
     }
 
-    private static void assertStatus(Status status, Code code, String cause) {
-        assertThat(status.getCode()).as(status.getMessage()).isEqualTo(code);
-        assertThat(status.getMessage()).contains(cause);
-    }
-
     @Test
     void invalidReceivesGetTheirCode() throws Exception {
         start();
@@ -169,6 +152,10 @@ class GrpcApiTest {
                 .build();
 
         assertStatus(receive(client, receiveRequest(0, 0)).status(), Code.ILLEGAL_INVISIBLE_TIME, "12 h");
+        assertStatus(
+                receive(client, receiveRequest(13 * 3_600_000, 0)).status(),
+                Code.ILLEGAL_INVISIBLE_TIME,
+                "the invisibleTime is too large");
         assertStatus(receive(client, receiveRequest(LONG, -1)).status(), Code.ILLEGAL_POLLING_TIME, "negative");
         assertStatus(receive(client, receiveRequest(LONG, 0).setBatchSize(0)).status(), Code.BAD_REQUEST, "batch_size");
         assertStatus(receive(client, receiveRequest(LONG, 0).clearGroup()).status(), Code.ILLEGAL_CONSUMER_GROUP, "");
@@ -196,6 +183,7 @@ class GrpcApiTest {
         assertStatus(response.getEntries(0).getStatus(), Code.INVALID_RECEIPT_HANDLE, "is no receipt handle");
         assertStatus(response.getEntries(1).getStatus(), Code.INVALID_RECEIPT_HANDLE, "is no receipt handle");
         assertStatus(response.getEntries(2).getStatus(), Code.INVALID_RECEIPT_HANDLE, "expired");
+        assertThat(response.getEntries(2).getStatus().getMessage()).contains("INVALID_RECEIPT_HANDLE");
         assertStatus(response.getEntries(3).getStatus(), Code.OK, "");
         assertThat(receive(client, receiveRequest(LONG, LONG)).messages())
                 .extracting(message -> message.getBody().toStringUtf8())
@@ -262,7 +250,7 @@ class GrpcApiTest {
         Channel other = rig.connect("other");
 
         skippedMillis.addAndGet(35_000);
-        await().atMost(Duration.ofMinutes(1)).until(() -> metrics().contains("change_message_invisibletime"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> rig.metrics().contains("change_message_invisibletime"));
         skippedMillis.addAndGet(26_000);
         assertThat(receive(other, receiveRequest(LONG, 0)).messages()).isEmpty();
 
@@ -271,7 +259,7 @@ class GrpcApiTest {
                 .extracting(message -> message.getSystemProperties().getDeliveryAttempt())
                 .containsExactly(2);
         assertThat(connections().code()).isEqualTo(ResponseCode.CONSUMER_NOT_ONLINE);
-        assertThat(metrics())
+        assertThat(rig.metrics())
                 .containsPattern("pharos_grpc_calls_total\\{.*method=\"SendMessage\".*status=\"OK\".*} 1.0");
     }
 
@@ -298,15 +286,13 @@ class GrpcApiTest {
     }
 
     @Test
-    void streamsWithBadOrNoSettingsAreEnded() throws Exception {
+    void aStreamWithBadSettingsIsEnded() throws Exception {
         start();
-        GrpcRig.Exchange<TelemetryCommand, TelemetryCommand> silent = telemetry(client);
         GrpcRig.Exchange<TelemetryCommand, TelemetryCommand> bad = telemetry(client);
         bad.call.sendMessage(GrpcRig.settings(ClientType.LITE_PUSH_CONSUMER));
 
         assertStatus(bad.next().getStatus(), Code.UNRECOGNIZED_CLIENT_TYPE, "LITE_PUSH_CONSUMER");
         assertThat(bad.ended.join().getCode()).isEqualTo(io.grpc.Status.Code.INVALID_ARGUMENT);
-        assertStatus(silent.next().getStatus(), Code.UNRECOGNIZED_CLIENT_TYPE, "no settings");
     }
 
     @Test
@@ -323,7 +309,7 @@ class GrpcApiTest {
                             new GrpcRig.Exchange<>(deaf, MessagingServiceGrpc.getReceiveMessageMethod()).start(1);
                     unread.call.sendMessage(receiveRequest(LONG, 0).build());
                     unread.call.halfClose();
-                    return metrics().contains("TOO_MANY_REQUESTS");
+                    return rig.metrics().contains("TOO_MANY_REQUESTS");
                 });
 
         assertThat(receive(client, receiveRequest(LONG, LONG)).messages()).hasSize(1);
@@ -440,7 +426,7 @@ class GrpcApiTest {
     @Test
     void messagesOfACancelledCallReturnAtOnce() throws Exception {
         start();
-        send(client, message("x".repeat(1 << 20)));
+        send(client, message("x".repeat(1 << 19)));
         Channel slow = rig.connect(rig.channelBuilder().usePlaintext().flowControlWindow(65_535), "slow");
         GrpcRig.Exchange<ReceiveMessageRequest, ReceiveMessageResponse> unread =
                 new GrpcRig.Exchange<>(slow, MessagingServiceGrpc.getReceiveMessageMethod()).start(1);
@@ -518,19 +504,7 @@ class GrpcApiTest {
         }
     }
 
-    private static GrpcRig.Exchange<TelemetryCommand, TelemetryCommand> telemetry(Channel channel) {
-        return new GrpcRig.Exchange<>(channel, MessagingServiceGrpc.getTelemetryMethod()).start(100);
-    }
-
     private Command connections() {
         return rig.remoting(new GetConsumerConnectionList(GROUP.getName()));
-    }
-
-    private String metrics() throws IOException {
-        try (InputStream page = URI.create(rig.broker.metricsUrl().orElseThrow() + "/metrics")
-                .toURL()
-                .openStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }

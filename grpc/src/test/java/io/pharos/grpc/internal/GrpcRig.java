@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
+import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
+import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.Settings;
@@ -18,6 +22,8 @@ import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.SubscriptionEntry;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
+import apache.rocketmq.v2.TransactionResolution;
+import apache.rocketmq.v2.TransactionSource;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -38,6 +44,10 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +60,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** A broker with gRPC, and clients that use the API directly. */
@@ -67,6 +78,11 @@ final class GrpcRig implements AutoCloseable {
 
     /** The settings are keys and values in turn. */
     GrpcRig(Path directory, Clock clock, String... settings) throws Exception {
+        this(directory, clock, Runtime.getRuntime().maxMemory(), settings);
+    }
+
+    /** The limits of gRPC derive from {@code heapBytes}. */
+    GrpcRig(Path directory, Clock clock, long heapBytes, String... settings) throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
                 "bindAddress", "127.0.0.1",
                 "listenPort", Integer.toString(TestPorts.reserve()),
@@ -79,9 +95,11 @@ final class GrpcRig implements AutoCloseable {
             flags.put(settings[i], settings[i + 1]);
         }
         broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
-        GrpcPort.open(broker.core(), 0);
-        port = broker.core().grpcEndpoint("").port();
-        createTopic(TOPIC.getName(), Map.of());
+        port = TestPorts.reserve();
+        GrpcPort.open(broker.core(), port, heapBytes);
+        if (!flags.containsKey("brokerId")) {
+            createTopic(TOPIC.getName(), Map.of());
+        }
     }
 
     static Resource resource(String name) {
@@ -95,7 +113,76 @@ final class GrpcRig implements AutoCloseable {
     }
 
     Command remoting(Request request) {
-        return remoting.call(broker.address(), request, Duration.ofMinutes(1)).join();
+        return remoting(broker.address(), request);
+    }
+
+    Command remoting(String address, Request request) {
+        return remoting.call(address, request, Duration.ofMinutes(1)).join();
+    }
+
+    String metrics() throws IOException {
+        try (InputStream page = URI.create(broker.metricsUrl().orElseThrow() + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    static Exchange<TelemetryCommand, TelemetryCommand> telemetry(Channel channel) {
+        return new Exchange<>(channel, MessagingServiceGrpc.getTelemetryMethod()).start(100);
+    }
+
+    static TelemetryCommand.Builder producerSettings() {
+        TelemetryCommand.Builder command = TelemetryCommand.newBuilder();
+        command.getSettingsBuilder()
+                .setClientType(ClientType.PRODUCER)
+                .getPublishingBuilder()
+                .addTopics(TOPIC);
+        return command;
+    }
+
+    static Message.Builder halfMessage(String body) {
+        Message.Builder half = message(body);
+        half.getSystemPropertiesBuilder().setMessageType(MessageType.TRANSACTION);
+        return half;
+    }
+
+    /** Responds to a transaction check. */
+    static Status commit(Channel channel, TelemetryCommand check) {
+        RecoverOrphanedTransactionCommand orphan = check.getRecoverOrphanedTransactionCommand();
+        return stub(channel)
+                .endTransaction(EndTransactionRequest.newBuilder()
+                        .setTopic(TOPIC)
+                        .setMessageId(orphan.getMessage().getSystemProperties().getMessageId())
+                        .setTransactionId(orphan.getTransactionId())
+                        .setResolution(TransactionResolution.COMMIT)
+                        .setSource(TransactionSource.SOURCE_SERVER_CHECK)
+                        .build())
+                .getStatus();
+    }
+
+    static void assertStatus(Status status, Code code, String cause) {
+        assertThat(status.getCode()).as(status.getMessage()).isEqualTo(code);
+        assertThat(status.getMessage()).contains(cause);
+    }
+
+    /** The system's clock, which a test can move forward. */
+    static final class SkippingClock implements Clock {
+        final AtomicLong skippedMillis = new AtomicLong();
+
+        void skip(long millis) {
+            skippedMillis.addAndGet(millis);
+        }
+
+        @Override
+        public long wallMillis() {
+            return Clock.system().wallMillis() + skippedMillis.get();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos() + skippedMillis.get() * 1_000_000;
+        }
     }
 
     NettyChannelBuilder channelBuilder() {
@@ -110,6 +197,16 @@ final class GrpcRig implements AutoCloseable {
     Channel connect(NettyChannelBuilder builder, String clientId, String... headers) {
         ManagedChannel channel = builder.build();
         channels.add(channel);
+        return withHeaders(channel, clientId, headers);
+    }
+
+    Channel connectWithoutHeaders() {
+        ManagedChannel channel = channelBuilder().usePlaintext().build();
+        channels.add(channel);
+        return channel;
+    }
+
+    static Channel withHeaders(Channel channel, String clientId, String... headers) {
         Metadata metadata = new Metadata();
         metadata.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), clientId);
         for (int i = 0; i < headers.length; i += 2) {
@@ -148,6 +245,12 @@ final class GrpcRig implements AutoCloseable {
 
     /** The outcome of a receive call. */
     record Received(Status status, List<Message> messages) {
+        List<String> bodies() {
+            return messages.stream()
+                    .map(message -> message.getBody().toStringUtf8())
+                    .toList();
+        }
+
         String handle() {
             return messages.get(0).getSystemProperties().getReceiptHandle();
         }

@@ -1,0 +1,220 @@
+package io.pharos.grpc.internal;
+
+import static io.pharos.grpc.internal.GrpcRig.GROUP;
+import static io.pharos.grpc.internal.GrpcRig.TOPIC;
+import static io.pharos.grpc.internal.GrpcRig.ack;
+import static io.pharos.grpc.internal.GrpcRig.assertStatus;
+import static io.pharos.grpc.internal.GrpcRig.commit;
+import static io.pharos.grpc.internal.GrpcRig.halfMessage;
+import static io.pharos.grpc.internal.GrpcRig.message;
+import static io.pharos.grpc.internal.GrpcRig.producerSettings;
+import static io.pharos.grpc.internal.GrpcRig.receive;
+import static io.pharos.grpc.internal.GrpcRig.receiveRequest;
+import static io.pharos.grpc.internal.GrpcRig.send;
+import static io.pharos.grpc.internal.GrpcRig.stub;
+import static io.pharos.grpc.internal.GrpcRig.telemetry;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.MessageQueue;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.TelemetryCommand;
+import io.grpc.Channel;
+import io.pharos.base.Clock;
+import io.pharos.grpc.internal.GrpcRig.Exchange;
+import io.pharos.grpc.internal.GrpcRig.Received;
+import io.pharos.nameserver.NameServer;
+import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetProducerConnectionList;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.extension.SetFence;
+import io.pharos.testkit.TestPorts;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Addresses, and calls that arrive at another broker than the one that has the message. */
+class SeveralBrokersTest {
+    private static final long LONG = 600_000;
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private final GrpcRig.SkippingClock clock = new GrpcRig.SkippingClock();
+    private final List<GrpcRig> rigs = new ArrayList<>();
+    private NameServer names;
+    private GrpcRig a;
+    private GrpcRig b;
+
+    /** The settings are those of broker b. */
+    private void start(String... settings) throws Exception {
+        names = NameServer.start(
+                NameServerConfig.reader()
+                        .flags(Map.of(
+                                "bindAddress",
+                                "127.0.0.1",
+                                "listenPort",
+                                Integer.toString(TestPorts.reserve()),
+                                "metricsPort",
+                                "-1",
+                                "dataDir",
+                                directory.resolve("names").toString()))
+                        .build(),
+                Clock.system());
+        a = broker("a", "transactionTimeOut", "1000", "transactionCheckInterval", "1000");
+        b = broker("b", settings);
+        for (GrpcRig rig : rigs) {
+            Channel channel = rig.connect("setup");
+            await().atMost(MINUTE).until(() -> route(channel).size() == 4);
+        }
+    }
+
+    private GrpcRig broker(String name, String... settings) throws Exception {
+        String[] all = Stream.concat(Stream.of("brokerName", name, "namesrvAddr", names.address()), Stream.of(settings))
+                .toArray(String[]::new);
+        GrpcRig rig = new GrpcRig(directory.resolve("store" + rigs.size()), clock, all);
+        rigs.add(rig);
+        return rig;
+    }
+
+    @AfterEach
+    void stop() {
+        rigs.forEach(GrpcRig::close);
+        names.close();
+    }
+
+    /** The broker and address of each queue, for a client whose access point is a load balancer. */
+    private static List<String> route(Channel channel) {
+        QueryRouteRequest.Builder request = QueryRouteRequest.newBuilder().setTopic(TOPIC);
+        request.getEndpointsBuilder()
+                .addAddressesBuilder()
+                .setHost("balancer.example")
+                .setPort(443);
+        return stub(channel).queryRoute(request.build()).getMessageQueuesList().stream()
+                .map(MessageQueue::getBroker)
+                .map(broker -> broker.getName() + " "
+                        + broker.getEndpoints().getAddresses(0).getHost() + ":"
+                        + broker.getEndpoints().getAddresses(0).getPort())
+                .toList();
+    }
+
+    private static ReceiveMessageRequest.Builder fromA(long invisibleMillis, long waitMillis) {
+        ReceiveMessageRequest.Builder request = receiveRequest(invisibleMillis, waitMillis);
+        request.getMessageQueueBuilder().getBrokerBuilder().setName("a");
+        return request;
+    }
+
+    private static long stored(GrpcRig rig) {
+        return IntStream.range(0, 2)
+                .mapToLong(queue -> Long.parseLong(rig.remoting(new GetMaxOffset(TOPIC.getName(), queue, true))
+                        .ext()
+                        .get("offset")))
+                .sum();
+    }
+
+    @Test
+    void routesHaveTheAdvertisedAddress() throws Exception {
+        start("grpcAdvertisedHost", "outside.example", "grpcAdvertisedPort", "18081");
+
+        for (GrpcRig rig : rigs) {
+            assertThat(route(rig.connect("client"))).containsOnly("a 127.0.0.1:" + a.port, "b outside.example:18081");
+        }
+    }
+
+    /** Go and Rust ignore the permission in a route, and Rust does not retry. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sendsToAFencedOrReadOnlyBrokerGoToAnother(boolean fenced) throws Exception {
+        start("permissionGraceSeconds", "0");
+        Channel client = b.connect("client");
+        assertStatus(send(client, message("before")), Code.OK, "");
+        if (fenced) {
+            assertThat(b.remoting(names.address(), new SetFence("DefaultCluster", "b", null, "test", null))
+                            .code())
+                    .isZero();
+            clock.skip(5_000);
+        } else {
+            assertThat(b.remoting(new UpdateBrokerConfig(StandardCharsets.UTF_8.encode("brokerPermission=4")))
+                            .code())
+                    .isZero();
+        }
+
+        for (int i = 0; i < 20; i++) {
+            assertStatus(send(client, message("m" + i)), Code.OK, "");
+        }
+
+        assertThat(stored(a)).isEqualTo(20);
+        assertThat(stored(b)).isEqualTo(1);
+    }
+
+    /** Rust spreads the calls of one client over all its endpoints. */
+    @Test
+    void aRetryTimeSetThroughAnotherBrokerIsNotRenewed() throws Exception {
+        start();
+        Channel atA = a.connect("rust");
+        Channel atB = b.connect("rust");
+        send(atA, message("fails"));
+        String handle = receive(atB, fromA(0, LONG).setAutoRenew(true)).handle();
+
+        ChangeInvisibleDurationRequest retry = ChangeInvisibleDurationRequest.newBuilder()
+                .setGroup(GROUP)
+                .setTopic(TOPIC)
+                .setReceiptHandle(handle)
+                .setInvisibleDuration(Resources.duration(80_000))
+                .build();
+        assertStatus(stub(atA).changeInvisibleDuration(retry).getStatus(), Code.OK, "");
+        clock.skip(31_000);
+        await().atMost(MINUTE)
+                .until(() -> a.metrics()
+                        .lines()
+                        .anyMatch(
+                                line -> line.matches(".*change_message_invisibletime.*response_code=\"(?!success).*")));
+
+        assertThat(receive(atA, fromA(LONG, 0)).messages()).isEmpty();
+        clock.skip(49_000);
+        assertThat(receive(atA, fromA(LONG, 0)).bodies()).containsExactly("fails");
+    }
+
+    /** C# takes one address, and C++ never follows a new master. The balancer may pick a slave or another group. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneAddressServesEverything(boolean slave) throws Exception {
+        start("grpcRouteMode", "PROXY");
+        GrpcRig entry = slave ? broker("a", "grpcRouteMode", "PROXY", "brokerId", "1", "brokerRole", "SLAVE") : b;
+        Channel client = entry.connect("client");
+        await().atMost(MINUTE)
+                .untilAsserted(() ->
+                        assertThat(route(client)).containsOnly("a balancer.example:443", "b balancer.example:443"));
+        Exchange<TelemetryCommand, TelemetryCommand> stream = telemetry(client);
+        stream.call.sendMessage(producerSettings().build());
+        stream.next();
+
+        assertStatus(send(a.connect("client"), halfMessage("half")), Code.OK, "");
+
+        assertStatus(commit(client, stream.next()), Code.OK, "");
+        Received received = receive(client, fromA(LONG, LONG));
+        assertThat(received.bodies()).containsExactly("half");
+        assertStatus(ack(client, received.handle()).getStatus(), Code.OK, "");
+        assertStatus(send(client, message("plain")), Code.OK, "");
+        stream.call.cancel("the producer has stopped", null);
+        await().atMost(MINUTE)
+                .until(() -> a.remoting(new GetProducerConnectionList(TOPIC.getName()))
+                                .code()
+                        != 0);
+    }
+}
