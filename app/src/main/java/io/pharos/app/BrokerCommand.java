@@ -46,6 +46,9 @@ final class BrokerCommand implements Callable<Integer> {
             description = "Name servers to register with, host:port, separated by semicolons.")
     private @Nullable String nameServers;
 
+    @Mixin
+    private ProxyOptions proxy = new ProxyOptions();
+
     BrokerCommand(IntConsumer end) {
         this.end = end;
     }
@@ -57,8 +60,17 @@ final class BrokerCommand implements Callable<Integer> {
         if (nameServers != null) {
             flags.put("namesrvAddr", nameServers);
         }
+        List<String> warnings = options.warnings(line);
+        proxy.settings(options.enableProxy(), System.getenv(), warnings, line).forEach(flags::putIfAbsent);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
-        BrokerConfig config = run.configure(SERVER, () -> read(options.configFile(), flags, options.warnings(line)));
+        BrokerConfig config = run.configure(SERVER, () -> {
+            BrokerConfig given = read(options.configFile(), flags, warnings);
+            if (!options.enableProxy() || given.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
+                return given;
+            }
+            flags.put(BrokerKeys.GRPC_SERVER_PORT.name(), Integer.toString(StandaloneGrpc.DEFAULT_PORT));
+            return read(options.configFile(), flags, warnings);
+        });
         if (config == null) {
             return ServerRun.FAILED;
         }

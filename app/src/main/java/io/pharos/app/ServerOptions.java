@@ -62,15 +62,17 @@ final class ServerOptions {
             warnings.add("argument " + key + " is ignored, as by Apache RocketMQ; to apply it, write --set " + key
                     + "=VALUE");
         }
-        if (enableProxy) {
-            warnings.add("--enable-proxy has no effect; run Apache RocketMQ's proxy separately for gRPC clients");
-        }
         return warnings;
     }
 
     @Nullable
     Path configFile() {
         return configFile;
+    }
+
+    /** Only a broker acts on it. */
+    boolean enableProxy() {
+        return enableProxy;
     }
 
     boolean print() {

@@ -48,6 +48,24 @@ class BrokerOptionsTest {
                 .contains("storePathRootDir=/store/b", "storePathCommitLog=/store/b/commitlog");
     }
 
+    @Test
+    void enableProxyServesGrpcOnThePortOfTheProxysFile() throws IOException {
+        String proxy = Files.writeString(
+                        folder.resolve("rmq-proxy.json"),
+                        "{\"rocketMQClusterName\": \"DefaultCluster\", \"grpcServerPort\": 8091, \"useEndpointPortFromRequest\": true}")
+                .toString();
+
+        assertThat(settings("-c", file("brokerName=a"), "--enable-proxy"))
+                .contains("grpcServerPort=8081", "grpcRouteMode=DIRECT");
+        assertThat(settings("-c", file("grpcServerPort=9000"), "--enable-proxy"))
+                .contains("grpcServerPort=9000");
+        assertThat(settings("-c", file("brokerName=a"), "--enable-proxy", "-pc", proxy))
+                .contains("grpcServerPort=8091", "grpcRouteMode=PROXY", "brokerName=a");
+        assertThat(settings("--enable-proxy", "-pc", proxy, "--set", "grpcServerPort=9000"))
+                .contains("grpcServerPort=9000");
+        assertThat(settings("-pc", proxy)).contains("grpcServerPort=-1");
+    }
+
     private String file(String... lines) throws IOException {
         return Files.write(folder.resolve("broker.conf"), List.of(lines)).toString();
     }
