@@ -39,14 +39,13 @@ class DrainAfterFailoverTest {
     }
 
     @Test
-    void formerMasterGivesNoVerdict() {
+    void drainFollowsTheNewMaster() {
         DrainOptions options = new DrainOptions(false, true, Set.of(), Set.of(), Duration.ofSeconds(1));
 
         DrainStatus status = new Drain(formerMaster, options).inspect();
 
         assertThat(status.blockers())
-                .singleElement()
-                .satisfies(blocker -> assertThat(blocker.detail()).contains("the master is now"));
+                .anyMatch(blocker -> blocker.detail().equals("brokerPermission allows writes"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.pharos.admin.internal.drain;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
@@ -23,19 +24,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drains one broker. All durable state is on the servers, so a new instance on any host resumes an interrupted drain.
+ * Drains one broker group, and follows its master. All durable state is on the servers, so a new instance on any host resumes an interrupted drain.
  * Not thread-safe.
  */
 public final class Drain {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private final BrokerClient broker;
     private final DrainOptions options;
-    private final StopWrite stopWrite;
     private final ProducerWatch producers;
-    private final PendingMessages pending;
-    private final ConsumerBacklog backlog;
-    private final Handover handover;
+
+    // These belong to the current master.
+    private BrokerClient broker;
+    private StopWrite stopWrite;
+    private PendingMessages pending;
+    private ConsumerBacklog backlog;
+    private Handover handover;
+
+    // The totals of former masters.
+    private long handedOver;
+    private long maxLateSeconds;
+
     private @Nullable BrokerSnapshot previous;
 
     /**
@@ -45,10 +53,16 @@ public final class Drain {
     private @Nullable BrokerSnapshot cutoff;
 
     public Drain(BrokerClient broker, DrainOptions options) {
-        this.broker = broker;
         this.options = options;
-        stopWrite = new StopWrite(broker);
         producers = new ProducerWatch(broker.client().clock(), options.quietPeriod());
+        attach(broker);
+    }
+
+    private void attach(BrokerClient master) {
+        broker = master;
+        previous = null;
+        cutoff = null;
+        stopWrite = new StopWrite(broker);
         ApacheTimerQueue apacheTimers = new ApacheTimerQueue(broker);
         pending = new PendingMessages(broker, apacheTimers);
         backlog = new ConsumerBacklog(broker, options);
@@ -120,7 +134,7 @@ public final class Drain {
         BrokerSnapshot snapshot;
         RouteSnapshot routes;
         try {
-            requireSameMaster();
+            followMaster();
             snapshot = BrokerSnapshot.read(broker);
             routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
             blockers.addAll(findBlockers(snapshot, routes, warnings));
@@ -159,15 +173,27 @@ public final class Drain {
     }
 
     /** After a failover, the state of the former master says nothing about the broker group. */
-    private void requireSameMaster() {
-        List<String> masters = new Discovery(broker.client())
+    private void followMaster() {
+        List<BrokerRef> listed = new Discovery(broker.client())
                 .views().value().values().stream()
                         .flatMap(view -> Stream.ofNullable(view.brokers().get(broker.name())))
-                        .flatMap(data -> Stream.ofNullable(data.addresses().get(0L)))
+                        .map(BrokerRef::of)
+                        .filter(ref -> ref.master() != null)
                         .toList();
-        if (!masters.isEmpty() && !masters.contains(broker.ref().address())) {
-            throw AdminException.rejected("the master is now " + masters.get(0) + "; start the drain again");
+        // A name server that is cut off with the former master keeps listing it.
+        for (BrokerRef candidate : listed) {
+            if (votes(listed, candidate) > votes(listed, broker.ref())) {
+                handedOver += handover.moved();
+                maxLateSeconds = Math.max(maxLateSeconds, handover.maxLateSeconds());
+                attach(new BrokerClient(broker.client(), candidate));
+            }
         }
+    }
+
+    private static long votes(List<BrokerRef> listed, BrokerRef candidate) {
+        return listed.stream()
+                .filter(ref -> ref.address().equals(candidate.master()))
+                .count();
     }
 
     private List<Blocker> findBlockers(BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {
@@ -247,6 +273,6 @@ public final class Drain {
 
     private DrainStatus result(List<Blocker> blockers, List<String> warnings) {
         return new DrainStatus(
-                broker.name(), blockers.isEmpty(), blockers, warnings, handover.moved(), handover.maxLateSeconds());
+                broker.name(), blockers.isEmpty(), blockers, warnings, handedOver + handover.moved(), Math.max(maxLateSeconds, handover.maxLateSeconds()));
     }
 }
