@@ -44,8 +44,7 @@ class DrainAfterFailoverTest {
 
         DrainStatus status = new Drain(formerMaster, options).inspect();
 
-        assertThat(status.blockers())
-                .anyMatch(blocker -> blocker.detail().equals("brokerPermission allows writes"));
+        assertThat(status.blockers()).anyMatch(blocker -> blocker.detail().equals("brokerPermission allows writes"));
     }
 
     @Test

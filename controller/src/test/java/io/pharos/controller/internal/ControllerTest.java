@@ -25,7 +25,9 @@ import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.KeyCatalog;
 import io.pharos.server.config.Settings;
 import io.pharos.server.config.SettingsReader;
+import io.pharos.server.internal.RemotingPeers;
 import io.pharos.testkit.LogLines;
+import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -212,6 +215,43 @@ class ControllerTest {
 
         await().untilAsserted(() -> assertThat(syncState("g39")).contains("\"masterBrokerId\":1"));
         assertThat(register("g39", 2).masterEpoch()).isGreaterThan(1);
+    }
+
+    @Test
+    void voterWhoseLogFailsReportsItAndRestartsOnceItsDiskWorks() throws Exception {
+        Voters voters = Voters.of(settings(0, "controllerDLegerPeers", "n0-" + addresses.get(0)));
+        PeerFilter filter =
+                new PeerFilter(voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        List<RatisStateMachine> machines = new ArrayList<>();
+        ManualClock clock = new ManualClock();
+        Path directory = folder.resolve("ratis");
+        Formation.Launcher launcher = how -> {
+            machines.add(0, new RatisStateMachine(new ControllerState(), () -> {}));
+            return new RaftNode(voters, how, directory, "127.0.0.1", machines.get(0), filter);
+        };
+        Formation formation = new Formation(voters, directory, new RemotingPeers(client, null), launcher, clock);
+        formation.stepIfDue();
+        await().until(() -> formation.node().leadingTerm() >= 0);
+
+        // A directory in its place makes the write probe fail.
+        Path obstacle = Files.createDirectories(folder.resolve("probe/obstacle"));
+        machines.get(0).notifyLogFailed(new IOException("File too large"), null);
+        formation.stepIfDue();
+        assertThat(formation.problem()).contains("Raft log has failed", "File too large");
+        clock.advance(Duration.ofSeconds(1));
+        formation.stepIfDue();
+        assertThat(formation.problem()).contains("disk cannot be written");
+        assertThat(formation.node()).isNull();
+        assertThatThrownBy(formation::status).hasMessageContaining("not loaded");
+
+        Files.delete(obstacle);
+        Files.delete(obstacle.getParent());
+        clock.advance(Duration.ofSeconds(1));
+        formation.stepIfDue();
+        try (RaftNode node = formation.node()) {
+            assertThat(formation.problem()).isNull();
+            await().until(() -> node.leadingTerm() > 1);
+        }
     }
 
     private ReplicaHeartbeat heartbeat(ReplicaHeartbeat.Identity identity) {

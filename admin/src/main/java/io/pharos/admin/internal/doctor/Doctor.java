@@ -69,6 +69,7 @@ public final class Doctor {
                 nameServers,
                 address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
         findings.addAll(disagreements(contents.value()));
+        findings.addAll(OpenControllers.examine(client));
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
         examined.value().values().forEach(findings::addAll);

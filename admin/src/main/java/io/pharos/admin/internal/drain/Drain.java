@@ -2,8 +2,8 @@ package io.pharos.admin.internal.drain;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
@@ -273,6 +273,11 @@ public final class Drain {
 
     private DrainStatus result(List<Blocker> blockers, List<String> warnings) {
         return new DrainStatus(
-                broker.name(), blockers.isEmpty(), blockers, warnings, handedOver + handover.moved(), Math.max(maxLateSeconds, handover.maxLateSeconds()));
+                broker.name(),
+                blockers.isEmpty(),
+                blockers,
+                warnings,
+                handedOver + handover.moved(),
+                Math.max(maxLateSeconds, handover.maxLateSeconds()));
     }
 }

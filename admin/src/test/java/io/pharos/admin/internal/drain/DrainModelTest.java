@@ -2,12 +2,12 @@ package io.pharos.admin.internal.drain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.admin.internal.drain.ModelCluster.Defect;
-import io.pharos.base.Clock;
-import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.drain.ModelCluster.Defect;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.base.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,43 +3,41 @@ package io.pharos.admin.internal.drain;
 import io.pharos.admin.internal.drain.ModelGroup.Queue;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
-import io.pharos.protocol.route.BrokerData;
-import io.pharos.protocol.route.ClusterInfo;
-import io.pharos.protocol.route.QueueData;
-import io.pharos.protocol.route.TopicRoute;
-import io.pharos.protocol.route.RouteCodec;
-import io.pharos.protocol.broker.TopicTable;
-import io.pharos.protocol.route.TopicConfig;
-import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.broker.ConsumerOffsets;
-import io.pharos.protocol.route.KvTable;
-import io.pharos.protocol.broker.GetMaxOffset;
-import io.pharos.protocol.broker.GetMinOffset;
-import io.pharos.protocol.broker.PullMessage;
-import io.pharos.remoting.RequestTable;
-import io.pharos.remoting.RemotingServer;
-import io.pharos.remoting.RemotingServerConfig;
-import io.pharos.protocol.route.DataVersion;
-import io.pharos.protocol.route.JsonDialect;
-import io.pharos.protocol.frame.Reply;
-import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.remoting.Handler;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.GetAllGroupConfig;
 import io.pharos.protocol.broker.GetAllTopicConfig;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
+import io.pharos.protocol.broker.GetMaxOffset;
+import io.pharos.protocol.broker.GetMinOffset;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
+import io.pharos.protocol.broker.GroupTable;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.WipeWritePermission;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.route.BrokerData;
+import io.pharos.protocol.route.ClusterInfo;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.protocol.route.JsonDialect;
+import io.pharos.protocol.route.KvTable;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.RouteCodec;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.TopicRoute;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.RemotingServerConfig;
+import io.pharos.remoting.RequestTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -163,8 +161,12 @@ final class ModelCluster implements AutoCloseable {
     }
 
     private RequestTable.Builder nameServer(RequestTable.Builder table) {
-        on(table, 2, GetBrokerClusterInfo.SPEC, (request, state) -> Reply.ok(
-                new ClusterInfo(new TreeMap<>(Map.of(NAME, listed())), new TreeMap<>()).encode(JsonDialect.STANDARD)));
+        on(
+                table,
+                2,
+                GetBrokerClusterInfo.SPEC,
+                (request, state) -> Reply.ok(new ClusterInfo(new TreeMap<>(Map.of(NAME, listed())), new TreeMap<>())
+                        .encode(JsonDialect.STANDARD)));
         on(table, 2, GetRouteInfo.SPEC, (request, state) -> {
             List<QueueData> queues = List.of(new QueueData(NAME, 2, 2, state.readOnly ? 4 : 6, 0));
             TopicRoute route = new TopicRoute(List.of(listed()), queues, Map.of(), null, null);
@@ -180,21 +182,38 @@ final class ModelCluster implements AutoCloseable {
 
     private RequestTable.Builder replica(int id) {
         RequestTable.Builder table = RequestTable.builder();
-        on(table, id, GetBrokerConfig.SPEC, (request, state) -> Reply.ok(
-                ("messageDelayLevel=1s\nbrokerPermission=" + (state.readOnly ? 4 : 6)).getBytes(StandardCharsets.UTF_8)));
+        on(
+                table,
+                id,
+                GetBrokerConfig.SPEC,
+                (request, state) -> Reply.ok(("messageDelayLevel=1s\nbrokerPermission=" + (state.readOnly ? 4 : 6))
+                        .getBytes(StandardCharsets.UTF_8)));
         on(table, id, UpdateBrokerConfig.SPEC, (request, state) -> {
             state.readOnly |= id == master;
             return id == master ? Reply.OK : Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, "not confirmed");
         });
         on(table, id, GetBrokerRuntimeInfo.SPEC, (request, state) -> runtime(id, state));
         on(table, id, GetAllConsumerOffset.SPEC, (request, state) -> offsets(state));
-        on(table, id, GetAllGroupConfig.SPEC, (request, state) -> Reply.ok(new GroupTable(DataVersion.NONE, Map.of(), Map.of()).encode()));
-        on(table, id, GetConsumerConnectionList.SPEC, (request, state) -> Reply.failed(ResponseCode.CONSUMER_NOT_ONLINE, "offline"));
+        on(
+                table,
+                id,
+                GetAllGroupConfig.SPEC,
+                (request, state) -> Reply.ok(new GroupTable(DataVersion.NONE, Map.of(), Map.of()).encode()));
+        on(
+                table,
+                id,
+                GetConsumerConnectionList.SPEC,
+                (request, state) -> Reply.failed(ResponseCode.CONSUMER_NOT_ONLINE, "offline"));
         on(table, id, GetAllTopicConfig.SPEC, (request, state) -> topics());
-        on(table, id, GetTopicStatsInfo.SPEC, (request, state) -> Reply.failed(ResponseCode.TOPIC_NOT_EXIST, "no statistics"));
+        on(
+                table,
+                id,
+                GetTopicStatsInfo.SPEC,
+                (request, state) -> Reply.failed(ResponseCode.TOPIC_NOT_EXIST, "no statistics"));
         on(table, id, GetMinOffset.SPEC, (request, state) -> Reply.ok(new GetMinOffset.Answer(0).toExt()));
         on(table, id, GetMaxOffset.SPEC, (request, state) -> {
-            int end = state.messages(new Queue(request.topic(), request.queueId())).size();
+            int end = state.messages(new Queue(request.topic(), request.queueId()))
+                    .size();
             boolean hidden = defect == Defect.HIDES_RETRIES && request.topic().equals(ModelGroup.RETRY);
             return Reply.ok(new GetMaxOffset.Answer(hidden ? 0 : end).toExt());
         });
@@ -205,14 +224,22 @@ final class ModelCluster implements AutoCloseable {
     private Reply runtime(int id, ModelGroup state) {
         boolean rejects = defect == Defect.HIDES_GRACE_PERIOD ? state.readOnly : state.rejectsProducers;
         SortedMap<String, String> stats = new TreeMap<>(Map.of(
-                "bootTimestamp", "" + id,
-                "runtime", "[ 0 days, 0 hours, 0 minutes, 0 seconds ]",
-                "dispatchBehindBytes", "0",
-                "pharosEnforcedPermission", rejects ? "4" : "6",
-                "pharosPermissionGraceMillisLeft", "0",
-                "pharosOpenTransactions", "" + (defect == Defect.HIDES_TRANSACTIONS ? 0 : state.transactions),
-                "timerCongestNum", "" + (defect == Defect.HIDES_TIMERS ? 0 : state.timers),
-                "scheduleMessageOffset_1", state.offset(ModelGroup.DELAYED) + ",0"));
+                "bootTimestamp",
+                "" + id,
+                "runtime",
+                "[ 0 days, 0 hours, 0 minutes, 0 seconds ]",
+                "dispatchBehindBytes",
+                "0",
+                "pharosEnforcedPermission",
+                rejects ? "4" : "6",
+                "pharosPermissionGraceMillisLeft",
+                "0",
+                "pharosOpenTransactions",
+                "" + (defect == Defect.HIDES_TRANSACTIONS ? 0 : state.transactions),
+                "timerCongestNum",
+                "" + (defect == Defect.HIDES_TIMERS ? 0 : state.timers),
+                "scheduleMessageOffset_1",
+                state.offset(ModelGroup.DELAYED) + ",0"));
         return Reply.ok(new KvTable(stats).encode());
     }
 
@@ -234,12 +261,17 @@ final class ModelCluster implements AutoCloseable {
     /** One record in the commit log's format. */
     private static Reply pull(PullMessage request, ModelGroup state) {
         long offset = request.queueOffset();
-        String realTopic = state.messages(new Queue(request.topic(), request.queueId())).get((int) offset);
+        String realTopic =
+                state.messages(new Queue(request.topic(), request.queueId())).get((int) offset);
         byte[] topic = request.topic().getBytes(StandardCharsets.UTF_8);
-        byte[] properties = (realTopic.isEmpty() ? "" : "REAL_TOPIC\u0001" + realTopic + "\u0002").getBytes(StandardCharsets.UTF_8);
+        byte[] properties =
+                (realTopic.isEmpty() ? "" : "REAL_TOPIC\u0001" + realTopic + "\u0002").getBytes(StandardCharsets.UTF_8);
         ByteBuffer record = ByteBuffer.allocate(91 + topic.length + properties.length);
         record.putInt(record.capacity()).putInt(0xdaa320a7).putLong(20, offset).position(88);
-        record.put((byte) topic.length).put(topic).putShort((short) properties.length).put(properties);
+        record.put((byte) topic.length)
+                .put(topic)
+                .putShort((short) properties.length)
+                .put(properties);
         return Reply.ok(new PullMessage.Answer(0, offset + 1, 0, offset + 1).toExt(), record.array());
     }
 
