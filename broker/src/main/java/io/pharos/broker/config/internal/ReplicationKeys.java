@@ -28,7 +28,7 @@ public final class ReplicationKeys {
             "brokerIP2",
             "",
             Use.START,
-            "Address at which Apache RocketMQ slaves reach the HA port; by default brokerIP1.");
+            "Host through which slaves with fixed roles fetch the log; by default brokerIP1.");
     public static final ConfigKey<Long> HA_LISTEN_PORT = number(
             "haListenPort",
             0,
@@ -40,7 +40,7 @@ public final class ReplicationKeys {
             "haMasterAddress",
             "",
             Use.START,
-            "HA address of an Apache RocketMQ master; by default the one that the name server gives.");
+            "The master's HA address, for a slave with a fixed role; by default the one that the name server gives.");
     public static final ConfigKey<String> HA_ALLOW = text(
             "haAllow",
             "",
