@@ -16,6 +16,7 @@ import io.pharos.broker.timer.internal.TimerHandlers;
 import io.pharos.broker.timer.internal.TimerSettings;
 import io.pharos.broker.timer.internal.TimerTable;
 import io.pharos.broker.timer.internal.Timers;
+import io.pharos.broker.transaction.internal.DiscardedTransactions;
 import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.broker.transaction.internal.TransactionChecker;
 import io.pharos.broker.transaction.internal.TransactionChecks;
@@ -31,6 +32,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -102,8 +104,10 @@ final class DeferredMessages implements Deferral {
         delivery = new TimerDelivery(
                 pendingTimers, parking, files.state(), () -> settings.timers, metrics::timerDelivered, noise);
         openTransactions = new TransactionTable(store, visitor -> ApacheTransactions.replay(store, visitor));
+        DiscardedTransactions discarded = new DiscardedTransactions(() -> oldestHalf(store));
         transactions = new Transactions(
                 openTransactions,
+                discarded,
                 parking,
                 files.state(),
                 new Transactions.Context(
@@ -118,11 +122,21 @@ final class DeferredMessages implements Deferral {
                 openTransactions, transactions, checker, files.state(), files.topics(), this::storeOffset, noise);
         // Timers come first, so that a drain never misses a commit that starts a timer.
         files.state().register(pendingTimers);
+        // A transaction that is being discarded must always be in one of these two.
+        files.state().register(discarded);
         files.state().register(openTransactions);
         files.role().register(delivery);
         files.role().register(checks);
         pendingTimers.onAdded(files.scheduler().add("timers", delivery)::wakeAt);
         WorkLoop.Handle unused = files.scheduler().add("transactions", checks);
+    }
+
+    private static long oldestHalf(MessageStore store) {
+        try {
+            return store.minOffset(HalfMessages.TOPIC, 0);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     /** Merges are rare, run one at a time, and end soon after the timer table is closed. */
@@ -179,6 +193,7 @@ final class DeferredMessages implements Deferral {
 
     @Override
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
+        timers.checkNotCancellation(message);
         return transactions.prepare(message, producerGroup, wait);
     }
 
@@ -189,6 +204,9 @@ final class DeferredMessages implements Deferral {
 
     @Override
     public CompletableFuture<Appended> schedule(Message message, long dueMillis, boolean wait) {
+        if (Timers.isCancellation(message)) {
+            return timers.cancel(message, dueMillis);
+        }
         CompletableFuture<Appended> stored = timers.schedule(message, dueMillis, wait);
         metrics.timerScheduled(message.topic(), dueMillis - clock.wallMillis());
         return stored;

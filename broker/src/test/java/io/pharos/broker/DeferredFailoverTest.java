@@ -80,6 +80,25 @@ class DeferredFailoverTest {
     }
 
     @Test
+    void promotedSlaveAcceptsOneLateCommitOfADiscardedTransaction() throws Exception {
+        Broker first = group.start(1, SETTINGS);
+        group.sendUntilStored(first, "plain");
+        EndTransaction before = half(first, "before", SysFlag.COMMIT);
+        EndTransaction after = half(first, "after", SysFlag.COMMIT);
+        group.setClockAhead(Duration.ofHours(72));
+        await().until(() -> "0".equals(group.info(first).get("pharosOpenTransactions")));
+        Broker second = group.start(2, SETTINGS);
+        group.awaitSlaves(first, 1);
+        ok(first, before);
+
+        elect(second, 2);
+        group.rig.ask(second, before);
+        ok(second, after);
+
+        assertThat(group.bodies(second)).containsExactly("plain", "before", "after");
+    }
+
+    @Test
     void aPromotedSlaveFinishesWhatItReceivedBySnapshotAndByLog() throws Exception {
         Broker first = group.start(1, SETTINGS);
         group.sendUntilStored(first, "plain");

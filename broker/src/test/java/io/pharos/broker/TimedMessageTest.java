@@ -53,6 +53,24 @@ class TimedMessageTest {
     }
 
     @Test
+    void messageWithADeleteKeyCancelsTheTimerOfTheSameSecond() throws Exception {
+        long second = (rig.now() / 1_000 + 3_600) * 1_000;
+        for (String key : List.of("qualified", "bare", "kept")) {
+            rig.send(key, "TIMER_DELIVER_MS=" + (second + 200));
+        }
+        rig.send("cancel", "TIMER_DELIVER_MS=" + (second + 900), "TIMER_DEL_UNIQKEY=" + TOPIC + "+qualified");
+        rig.send("cancel", "TIMER_DELIVER_MS=" + (second + 200), "TIMER_DEL_UNIQKEY=bare");
+        rig.send("too late", "TIMER_DELIVER_MS=" + (second + 1_200), "TIMER_DEL_UNIQKEY=kept");
+        assertThat(rig.stat(PENDING)).isEqualTo(1);
+
+        rig.restart(() -> null);
+        rig.advance(Duration.ofHours(2));
+
+        await().until(() -> rig.stat(PENDING) == 0);
+        assertThat(rig.bodies(TOPIC)).containsExactly("kept");
+    }
+
+    @Test
     void messagesArriveInTheOrderOfTheirTimesAndNeverEarly() throws Exception {
         long start = rig.now();
         rig.send("fourth", "TIMER_DELAY_SEC=7200", "TIMER_DELAY_MS=1");

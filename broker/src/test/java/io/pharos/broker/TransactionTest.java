@@ -22,6 +22,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -186,7 +187,7 @@ class TransactionTest {
     }
 
     @Test
-    void immunityDefersTheCheckAndThenOnlyACheckDecides() throws Exception {
+    void immunityDefersTheCheckButNotTheDecision() throws Exception {
         Half immune = prepare("immune", "CHECK_IMMUNITY_TIME_IN_SECONDS=3600");
         Half usual = prepare("usual");
         rig.connectProducer();
@@ -197,9 +198,87 @@ class TransactionTest {
         rig.advance(Duration.ofHours(1));
         assertThat(MessagingFixture.body(nextCheck())).isEqualTo("immune");
 
-        assertThat(rig.ask(immune.end(COMMIT)).code()).isEqualTo(ResponseCode.ILLEGAL_OPERATION);
+        assertThat(rig.ask(immune.end(COMMIT)).code()).isZero();
         assertThat(rig.ask(immune.end(GROUP, COMMIT, true)).code()).isZero();
         assertThat(rig.bodies(TOPIC)).containsExactly("immune");
+    }
+
+    /** Lets all open transactions reach the retention time. */
+    private void discardAll() {
+        rig.advance(Duration.ofHours(72));
+        await().until(() -> rig.stat(OPEN) == 0);
+    }
+
+    private ResumeCheckHalfMessage resume(int index) throws Exception {
+        MessageRecord discarded = rig.records(HalfMessages.DISCARD_TOPIC).get(index);
+        return new ResumeCheckHalfMessage(MessageId.text(discarded.storeHost(), discarded.physicalOffset()));
+    }
+
+    @Test
+    void discardedTransactionAcceptsItsFirstDecisionAlsoAfterARestart() throws Exception {
+        Half early = prepare("early");
+        Half late = prepare("late");
+        Half dropped = prepare("dropped");
+        discardAll();
+
+        assertThat(rig.ask(early.end("others", COMMIT, true)).remark()).contains("The producer group wrong");
+        List<CompletableFuture<Command>> commits =
+                Stream.generate(() -> rig.asking(early.end(COMMIT))).limit(20).toList();
+        assertThat(commits).allMatch(commit -> commit.join().code() == 0);
+        assertThat(rig.ask(dropped.end(ROLLBACK)).code()).isZero();
+        rig.restart(() -> null);
+
+        assertThat(rig.ask(early.end(COMMIT)).code()).isNotZero();
+        assertThat(rig.ask(dropped.end(COMMIT)).code()).isNotZero();
+        assertThat(rig.ask(late.end(COMMIT)).code()).isZero();
+        assertThat(rig.ask(resume(0)).remark()).contains("after it was discarded");
+        assertThat(rig.bodies(TOPIC)).containsExactly("early", "late");
+    }
+
+    @Test
+    void reopenedTransactionAndItsOriginalCommitOnce() throws Exception {
+        Half byProducer = prepare("producer");
+        Half byOperator = prepare("operator");
+        discardAll();
+        assertThat(rig.ask(resume(0)).code()).isZero();
+        assertThat(rig.ask(resume(1)).code()).isZero();
+
+        assertThat(rig.ask(new ResolveTransaction("operator", true)).code()).isZero();
+        assertThat(rig.ask(byProducer.end(COMMIT)).code()).isZero();
+        rig.ask(byOperator.end(COMMIT));
+
+        assertThat(rig.stat(OPEN)).isZero();
+        assertThat(rig.bodies(TOPIC)).containsExactly("operator", "producer");
+    }
+
+    @Test
+    void commitsThatRaceWithTheDiscardAreDeliveredOnce() throws Exception {
+        rig.close();
+        rig = new DeferredRig(
+                folder, "transactionTimeOut", "20", "transactionCheckInterval", "10", "transactionCheckMax", "1");
+        List<Half> halves = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            halves.add(prepare("m" + i));
+        }
+        rig.connectProducer();
+        await().pollInterval(Duration.ofMillis(1)).until(() -> !rig.bodies(HalfMessages.DISCARD_TOPIC).isEmpty());
+
+        List<CompletableFuture<Command>> commits = Stream.concat(halves.stream(), halves.stream())
+                .map(half -> rig.asking(half.end(GROUP, COMMIT, true)))
+                .toList();
+
+        assertThat(commits).allMatch(commit -> commit.join().code() == 0);
+        assertThat(rig.bodies(TOPIC)).hasSize(50).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void commitWaitsForAHalfMessageWhoseSendDidNotWaitForTheFlush() throws Exception {
+        rig.close();
+        rig = new DeferredRig(folder, "flushDiskType", "SYNC_FLUSH");
+        for (int i = 0; i < 50; i++) {
+            assertThat(rig.ask(prepare("m" + i, "WAIT=false").end(COMMIT)).remark()).isNull();
+        }
+        assertThat(rig.bodies(TOPIC)).hasSize(50);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** What a store's refusal is for a client. */
@@ -17,6 +18,12 @@ public final class StoreAnswers {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof StoreRefused refused) {
             throw of(refused);
+        }
+        if (cause instanceof RequestFailed refusal) {
+            throw refusal;
+        }
+        if (cause instanceof RejectedExecutionException busy) {
+            throw busy;
         }
         if (appended == null) {
             throw new IllegalStateException("the store gave no answer", failure);

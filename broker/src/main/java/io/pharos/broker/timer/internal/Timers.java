@@ -18,6 +18,7 @@ import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class Timers {
 
     /** Covers the time in which a drain copies one page of timers. */
     private static final long HANDOVER_MILLIS = 60_000;
+
+    /** Apache RocketMQ's default {@code timerPrecisionMs}. */
+    private static final long SLOT_MILLIS = 1_000;
 
     /** A system topic by name only. Apache RocketMQ's benchmarks send timed messages to it. */
     private static final String BENCHMARK_TOPIC = "BenchmarkTest";
@@ -97,11 +101,68 @@ public final class Timers {
             throw TimedMessages.illegal(
                     "topic[" + message.topic() + "] is a system topic; send it to a topic of your own");
         }
-        if (MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL) != null) {
-            throw TimedMessages.illegal(
-                    TimedMessages.APACHE_RECALL + " is not supported; recall the message by its handle");
-        }
         return due;
+    }
+
+    /** Whether a timed message only asks to cancel another one. */
+    public static boolean isCancellation(Message message) {
+        return MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL) != null;
+    }
+
+    /** Refuses a transactional message that would cancel a timer. */
+    public void checkNotCancellation(Message half) {
+        if (isCancellation(half) && dueMillis(half) > 0) {
+            throw TimedMessages.illegal(
+                    TimedMessages.APACHE_RECALL + " cannot be transactional; send it as an ordinary timed message");
+        }
+    }
+
+    /**
+     * Removes the pending timers that a message names by their unique key and that are due in the same second as it.
+     * The message itself is never delivered. Source: Apache RocketMQ's {@code TimerMessageStore}.
+     */
+    public CompletableFuture<Appended> cancel(Message message, long dueMillis) {
+        StoreAnswers.checkTaking(parking.store());
+        String topic = message.topic();
+        String name = String.valueOf(MessageProperties.get(message.properties(), TimedMessages.APACHE_RECALL));
+        Predicate<@Nullable MessageRecord> isNamed = record -> {
+            String key = record == null ? "" : TimedMessages.property(record, MessageProperties.UNIQUE_KEY);
+            return record != null
+                    && (name.equals(key) || name.equals(topic + "+" + key))
+                    && TimedMessages.property(record, MessageProperties.REAL_TOPIC).equals(topic);
+        };
+        return state.applied().thenComposeAsync(done -> cancel(isNamed, dueMillis), lookups);
+    }
+
+    private CompletionStage<Appended> cancel(Predicate<@Nullable MessageRecord> isNamed, long dueMillis) {
+        long slotStart = (dueMillis - 1) / SLOT_MILLIS * SLOT_MILLIS;
+        Map<TimerKey, String> topics = new LinkedHashMap<>();
+        try {
+            TimerKey next = new TimerKey(slotStart + 1, 0);
+            for (List<TimerTable.Pending> batch = table.list(next, slotStart + SLOT_MILLIS);
+                    !batch.isEmpty();
+                    batch = table.list(next, slotStart + SLOT_MILLIS)) {
+                for (TimerTable.Pending timer : batch) {
+                    if (isNamed.test(timer.record()) && table.claim(timer.key(), isNamed) != null) {
+                        topics.put(timer.key(), countedTopic(timer.record()));
+                    }
+                    next = timer.key().next();
+                }
+            }
+        } catch (IOException failure) {
+            table.release(topics.keySet());
+            throw new UncheckedIOException(failure);
+        }
+        checkNoHandover(topics.keySet());
+        return removeClaimed(topics);
+    }
+
+    /** Call it after claiming, because a drain that starts later does not list a claimed timer. */
+    private void checkNoHandover(Collection<TimerKey> claimed) {
+        if (clock.wallMillis() < handoverEndMillis) {
+            table.release(claimed);
+            throw refused("a drain is moving timed messages to other brokers, so the message may have a copy there");
+        }
     }
 
     /** Stores a message until it is due. */
@@ -171,11 +232,7 @@ public final class Timers {
         if (timer == null) {
             throw refused("the handle names no pending message; it was delivered, recalled or moved by a drain");
         }
-        // Checked after the claim, because a drain that starts later does not list a claimed timer.
-        if (clock.wallMillis() < handoverEndMillis) {
-            table.release(List.of(key));
-            throw refused("a drain is moving timed messages to other brokers, so the message may have a copy there");
-        }
+        checkNoHandover(List.of(key));
         return removeClaimed(Map.of(key, countedTopic(timer.record()))).thenApply(appended -> {
             synchronized (recalled) {
                 recalled.add(handle);

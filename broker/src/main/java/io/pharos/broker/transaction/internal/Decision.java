@@ -5,7 +5,7 @@ public enum Decision {
     COMMIT("committed"),
     ROLLBACK("rolled back"),
 
-    /** No producer decided in time. The message goes to {@link HalfMessages#DISCARD_TOPIC}. */
+    /** No producer decided in time. The message goes to {@link HalfMessages#DISCARD_TOPIC}, and can still be decided. */
     DISCARD("discarded");
 
     private final String participle;

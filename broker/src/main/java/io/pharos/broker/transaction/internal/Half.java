@@ -25,6 +25,12 @@ record Half(String id, String group, String topic, Position position, long store
      */
     record Position(long physicalOffset, long queueOffset, long firstQueueOffset, long opOffset) {}
 
+    /** Transactions share their group and topic names, which can be larger than all their other fields. */
+    Half {
+        group = group.intern();
+        topic = topic.intern();
+    }
+
     static Half of(String properties, Position position, long storeMillis) {
         long immunity = Parking.number(MessageProperties.get(properties, MessageProperties.CHECK_IMMUNITY_SECONDS), -1);
         return new Half(

@@ -34,6 +34,9 @@ public final class HalfMessages {
     /** Set when Apache RocketMQ appends a half message again during its immunity time. */
     static final String FIRST_OFFSET = "TRAN_PREPARED_QUEUE_OFFSET";
 
+    /** In a discarded message and all later copies: the queue offset of its first half message. */
+    static final String ORIGINAL_OFFSET = "PHAROS_HALF_OFFSET";
+
     private static final String TRANSACTION_ID = "__transactionId__";
     private static final int MAX_NAME_LENGTH = 255;
 
@@ -46,6 +49,7 @@ public final class HalfMessages {
         Map<String, String> properties = MessageProperties.parse(message.properties());
         properties.remove(MessageProperties.CHECK_TIMES);
         properties.remove(FIRST_OFFSET);
+        properties.remove(ORIGINAL_OFFSET);
         properties.put(MessageProperties.HALF, "true");
         properties.putIfAbsent(MessageProperties.PRODUCER_GROUP, producerGroup);
         for (String name : List.of(MessageProperties.PRODUCER_GROUP, MessageProperties.UNIQUE_KEY)) {
@@ -60,6 +64,13 @@ public final class HalfMessages {
             throw illegal("its properties have more than " + MAX_PROPERTY_BYTES + " bytes");
         }
         return half;
+    }
+
+    /** Links a reopened half message to the discarded transaction, so that only one of them commits. */
+    static Message reopened(Message half, long originalOffset) {
+        Map<String, String> properties = MessageProperties.parse(half.properties());
+        properties.put(ORIGINAL_OFFSET, Long.toString(originalOffset));
+        return Parking.copy(half, TOPIC, 0, half.sysFlag(), half.preparedOffset(), properties);
     }
 
     private static RequestFailed illegal(String reason) {
@@ -92,6 +103,7 @@ public final class HalfMessages {
     static Message discarded(MessageRecord half, int checks) {
         Map<String, String> properties = Parking.properties(half);
         properties.put(MessageProperties.CHECK_TIMES, Integer.toString(checks));
+        properties.putIfAbsent(ORIGINAL_OFFSET, Long.toString(half.queueOffset()));
         return Parking.copy(half.toMessage(), DISCARD_TOPIC, 0, half.sysFlag(), half.physicalOffset(), properties);
     }
 

@@ -1,6 +1,7 @@
 package io.pharos.broker.transaction.internal;
 
 import io.pharos.protocol.message.MessageRecord;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Sends transaction checks to producers. */
@@ -17,7 +18,8 @@ public interface TransactionChecker {
          * Sends a check. Must not block.
          *
          * @param half with its real topic and queue, in memory of its own
+         * @return fails if the check was not delivered
          */
-        void check(String transactionId, MessageRecord half);
+        CompletionStage<?> check(String transactionId, MessageRecord half);
     }
 }

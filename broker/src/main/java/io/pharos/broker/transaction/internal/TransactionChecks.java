@@ -13,8 +13,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,13 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     private final ObjLongConsumer<String> progress;
     private final LogLimiter noise;
     private final Deque<OpenTransaction> due = new ArrayDeque<>();
+
+    /** Delivered checks that the log does not count yet. */
+    private final Queue<OpenTransaction> delivered = new ConcurrentLinkedQueue<>();
+
+    /** No scan runs until the last checks are counted, or it would send too many. */
+    private CompletableFuture<?> counting = CompletableFuture.completedFuture(null);
+
     private long scannedMillis;
 
     /**
@@ -69,12 +78,12 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         this.noise = noise;
     }
 
-    /** Drops the claims of an earlier mastership. Their records are applied or truncated by now. */
     @Override
     public synchronized void start() {
         due.clear();
+        delivered.clear();
         table.setMaster(true);
-        table.select(open -> true, 0, Integer.MAX_VALUE).forEach(open -> open.claim.set(null));
+        transactions.releaseAll();
     }
 
     @Override
@@ -92,10 +101,12 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             // The responses would be refused, and a committed transaction would run out of checks.
             return nowMillis + period;
         }
+        transactions.retryPostponed();
+        countDelivered();
         if (Math.abs(nowMillis - scannedMillis) >= period) {
             scannedMillis = nowMillis;
             report();
-            if (due.isEmpty()) {
+            if (due.isEmpty() && counting.isDone()) {
                 due.addAll(table.select(
                         open -> open.claim.get() == null
                                 && (open.nextCheckMillis(settings) <= nowMillis || isTooOld(open, settings, nowMillis)),
@@ -104,6 +115,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             }
         }
         checkSome(settings, nowMillis);
+        countDelivered();
         return due.isEmpty() ? scannedMillis + period : nowMillis + STEP_PAUSE_MILLIS;
     }
 
@@ -122,13 +134,12 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     }
 
     private void checkSome(TransactionSettings settings, long nowMillis) {
-        List<OpenTransaction> asked = new ArrayList<>();
         int handled = 0;
         long bytes = 0;
         while (!due.isEmpty() && handled < MAX_STEP_CHECKS && bytes < MAX_STEP_BYTES) {
             OpenTransaction open = due.remove();
             try {
-                int size = handle(open, settings, nowMillis, asked);
+                int size = handle(open, settings, nowMillis);
                 handled += Integer.signum(size);
                 bytes += size;
             } catch (RuntimeException failure) {
@@ -141,14 +152,22 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
                 }
             }
         }
+    }
+
+    private void countDelivered() {
+        List<OpenTransaction> asked = new ArrayList<>();
+        long lastMillis = 0;
+        for (OpenTransaction open = delivered.poll(); open != null; open = delivered.poll()) {
+            asked.add(open);
+            lastMillis = Math.max(lastMillis, open.askedMillis);
+        }
         if (!asked.isEmpty()) {
-            CompletableFuture<Appended> unused = state.commit(table, TransactionTable.checked(asked, nowMillis));
+            counting = state.commit(table, TransactionTable.checked(asked, lastMillis));
         }
     }
 
     /** Returns the bytes that it has read or written; 0 if it did nothing. */
-    private int handle(
-            OpenTransaction open, TransactionSettings settings, long nowMillis, List<OpenTransaction> asked) {
+    private int handle(OpenTransaction open, TransactionSettings settings, long nowMillis) {
         if (open.claim.get() != null || table.find(open.half.physicalOffset(), null) == null) {
             return 0;
         }
@@ -161,8 +180,10 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         if (producer == null || half == null) {
             discard(open);
         } else {
-            producer.check(open.half.id(), HalfMessages.forCheck(half, open.half.topic(), open.checks.count() + 1));
-            asked.add(open);
+            open.askedMillis = nowMillis;
+            CompletionStage<?> unused = producer.check(
+                            open.half.id(), HalfMessages.forCheck(half, open.half.topic(), open.checks.count() + 1))
+                    .thenRun(() -> delivered.add(open));
         }
         return half == null ? 1 : half.size();
     }

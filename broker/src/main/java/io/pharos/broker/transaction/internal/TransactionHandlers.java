@@ -60,8 +60,7 @@ public final class TransactionHandlers {
             if (connection == null) {
                 return null;
             }
-            return (id, half) -> {
-                CompletableFuture<Void> unused = connection.notify(new CheckTransactionState(
+            return (id, half) -> connection.notify(new CheckTransactionState(
                         topic,
                         brokerName,
                         half.queueOffset(),
@@ -69,7 +68,6 @@ public final class TransactionHandlers {
                         id,
                         MessageId.text(half.storeHost(), half.physicalOffset()),
                         half.bytes()));
-            };
         };
     }
 

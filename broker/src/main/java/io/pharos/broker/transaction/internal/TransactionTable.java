@@ -9,11 +9,12 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +44,7 @@ public final class TransactionTable implements StateComponent {
     private final Map<Long, OpenTransaction> byPhysicalOffset = new HashMap<>();
     private final Map<Long, OpenTransaction> byFirstOffset = new HashMap<>();
     private final Map<String, OpenTransaction> byId = new HashMap<>();
+    private final NameBytes nameBytes = new NameBytes();
 
     /** Queue offsets of ended transactions that no op record lists yet. Only Apache RocketMQ needs those records. */
     private final NavigableSet<Long> unreported = new TreeSet<>();
@@ -167,6 +169,7 @@ public final class TransactionTable implements StateComponent {
             byFirstOffset.put(open.half.position().firstQueueOffset(), open);
         }
         byId.put(open.half.id(), open);
+        nameBytes.add(open.half);
         size = byQueueOffset.size();
     }
 
@@ -175,12 +178,18 @@ public final class TransactionTable implements StateComponent {
         byPhysicalOffset.remove(open.half.physicalOffset());
         byFirstOffset.remove(open.half.position().firstQueueOffset(), open);
         byId.remove(open.half.id(), open);
+        nameBytes.remove(open.half);
         size = byQueueOffset.size();
     }
 
     private void end(OpenTransaction open, Decision decision) {
         remove(open);
-        recent.put(open.half.id(), new Ended(open.half, decision));
+        remember(open.half, decision);
+    }
+
+    /** Keeps a decision for requests that repeat it. */
+    synchronized void remember(Half half, Decision decision) {
+        recent.put(half.id(), new Ended(half, decision));
         if (recent.size() > MAX_RECENT) {
             recent.remove(recent.keySet().iterator().next());
         }
@@ -278,6 +287,11 @@ public final class TransactionTable implements StateComponent {
         return size + announced.size();
     }
 
+    /** The estimated heap that the ids, groups and topics of open transactions use. */
+    synchronized long nameBytes() {
+        return nameBytes.total();
+    }
+
     /** The number of open transactions by real topic. */
     public synchronized Map<String, Long> countByTopic() {
         return byQueueOffset.values().stream()
@@ -292,8 +306,7 @@ public final class TransactionTable implements StateComponent {
         long[] ended = unreported.stream().mapToLong(Long::longValue).toArray();
         long halves = halfEnd;
         long ops = opEnd;
-        return () -> {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return Snapshot.streamed(bytes -> {
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeByte(FORMAT);
             out.writeLong(halves);
@@ -308,24 +321,38 @@ public final class TransactionTable implements StateComponent {
             for (long offset : ended) {
                 out.writeLong(offset);
             }
-            return bytes.toByteArray();
-        };
+        });
     }
 
     @Override
     public synchronized void restore(byte @Nullable [] snapshot) throws IOException {
+        if (snapshot != null) {
+            restoreFrom(new ByteArrayInputStream(snapshot));
+            return;
+        }
+        clear();
+        opEnd = 0;
+        history.replay(record -> observe(record, record.topic()));
+        halfEnd = store.maxOffset(HalfMessages.TOPIC, 0);
+        opEnd = store.maxOffset(HalfMessages.OP_TOPIC, 0);
+    }
+
+    private void clear() {
         List.copyOf(byQueueOffset.values()).forEach(this::remove);
         unreported.clear();
         recent.clear();
         announced.clear();
-        if (snapshot == null) {
-            opEnd = 0;
-            history.replay(record -> observe(record, record.topic()));
-            halfEnd = store.maxOffset(HalfMessages.TOPIC, 0);
-            opEnd = store.maxOffset(HalfMessages.OP_TOPIC, 0);
-            return;
-        }
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
+    }
+
+    @Override
+    public void installFrom(InputStream snapshot, Path directory) throws IOException {
+        restoreFrom(snapshot);
+    }
+
+    @Override
+    public synchronized void restoreFrom(InputStream snapshot) throws IOException {
+        clear();
+        DataInputStream in = new DataInputStream(snapshot);
         if (in.readByte() != FORMAT) {
             throw new IOException("the snapshot of transactions has an unknown format; upgrade this broker");
         }

@@ -16,14 +16,19 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -32,18 +37,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and ends transactions. The first decision holds. Thread-safe, and safe to call on an event
+ * Opens and ends transactions. The first decision holds, and a discard is not a decision. Thread-safe, and safe to call on an event
  * loop. Refusals are {@link RequestFailed}, thrown or in the result.
  */
 public final class Transactions {
     private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
     private static final int PAGE_SIZE = 1_000;
 
+    /** The average that the limit on open transactions allows for their texts. An id of 32 characters uses half. */
+    private static final int NAME_BYTES_PER_TRANSACTION = 128;
+
+    private static final int CONFIRM_TIMEOUT_SECONDS = 3;
+
     private final TransactionTable table;
+    private final DiscardedTransactions discarded;
     private final Parking parking;
     private final MessageStore store;
     private final StateWriter state;
     private final Context context;
+
+    /** Decisions that could not be stored yet. They are usually one-way, so the producer does not repeat them. */
+    private final BlockingQueue<Runnable> postponed;
 
     /** Receives the decisions that this broker has made. */
     @FunctionalInterface
@@ -64,8 +78,10 @@ public final class Transactions {
             Listener listener,
             Clock clock) {}
 
-    public Transactions(TransactionTable table, Parking parking, StateWriter state, Context context) {
+    public Transactions(TransactionTable table, DiscardedTransactions discarded, Parking parking, StateWriter state, Context context) {
         this.table = table;
+        this.discarded = discarded;
+        this.postponed = new LinkedBlockingQueue<>(Math.max(1, context.settings.get().maxOpen()));
         this.parking = parking;
         this.store = parking.store();
         this.state = state;
@@ -83,6 +99,10 @@ public final class Transactions {
 
     /** Stores a half message. The group is used if the message names none. */
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
+        return open(HalfMessages.half(message, producerGroup), wait);
+    }
+
+    private CompletableFuture<Appended> open(Message half, boolean wait) {
         TransactionSettings settings = settings();
         if (!settings.enabled()) {
             throw new RequestFailed(
@@ -95,7 +115,13 @@ public final class Transactions {
                     "the broker has its limit of " + settings.maxOpen()
                             + " open transactions; end some (see 'pharos transaction list'), or give it more PHAROS_HEAP");
         }
-        Message half = HalfMessages.half(message, producerGroup);
+        long maxNameBytes = (long) settings.maxOpen() * NAME_BYTES_PER_TRANSACTION;
+        if (table.nameBytes() >= maxNameBytes) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "the ids and names of open transactions have reached their limit of " + maxNameBytes
+                            + " bytes; end some (see 'pharos transaction list'), or give the broker more PHAROS_HEAP");
+        }
         return state.appendUnapplied(half, wait).whenComplete((appended, failure) -> {
             if (appended != null) {
                 table.announce(half, appended);
@@ -112,14 +138,17 @@ public final class Transactions {
         Decision decision = request.decision() == SysFlag.COMMIT ? Decision.COMMIT : Decision.ROLLBACK;
         OpenTransaction open = table.find(request.physicalOffset(), request.messageId());
         if (open == null) {
-            return repeated(
-                    request.messageId(), decision, ResponseCode.SYSTEM_ERROR, half -> checkOwner(half, request));
+            return decideLate(
+                    request.physicalOffset(),
+                    request.messageId(),
+                    decision,
+                    ResponseCode.SYSTEM_ERROR,
+                    half -> checkOwner(half, request));
         }
         checkOwner(open.half, request);
         if (!open.half.isReappended() && open.half.queueOffset() != request.queueOffset()) {
             throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "The transaction state table offset wrong");
         }
-        checkImmunity(open.half, request.fromCheck());
         return decide(open, decision);
     }
 
@@ -127,7 +156,12 @@ public final class Transactions {
     public CompletionStage<@Nullable Void> resolve(String id, Decision decision) {
         StoreAnswers.checkMaster(store);
         OpenTransaction open = table.find(id);
-        return open == null ? repeated(id, decision, ResponseCode.QUERY_NOT_FOUND, half -> {}) : decide(open, decision);
+        if (open != null) {
+            return decide(open, decision);
+        }
+        TransactionTable.Ended ended = table.ended(id);
+        long offset = ended == null ? -1 : ended.half().physicalOffset();
+        return decideLate(offset, id, decision, ResponseCode.QUERY_NOT_FOUND, half -> {});
     }
 
     private static void checkOwner(Half half, EndTransaction request) {
@@ -139,14 +173,40 @@ public final class Transactions {
         }
     }
 
-    private void checkImmunity(Half half, boolean fromCheck) {
-        long limit = Math.max(half.immunityMillis(), settings().timeoutMillis());
-        if (!fromCheck && half.immunityMillis() >= 0 && context.clock.wallMillis() - half.storeMillis() > limit) {
-            throw new RequestFailed(
-                    ResponseCode.ILLEGAL_OPERATION,
-                    "the immunity time of transaction " + Quoted.bounded(half.id())
-                            + " has passed; only the response to a transaction check can end it");
+    /** Handles a decision on a transaction that is not open. It counts if the transaction was only discarded. */
+    private CompletionStage<@Nullable Void> decideLate(
+            long physicalOffset, String id, Decision decision, int unknownCode, Consumer<Half> check) {
+        if (physicalOffset < 0 || discarded.isEmpty()) {
+            return repeated(id, decision, unknownCode, check);
         }
+        Supplier<CompletionStage<@Nullable Void>> lookUp = () -> {
+            OpenTransaction late = findDiscarded(physicalOffset, check);
+            return late == null ? repeated(id, decision, unknownCode, check) : decide(late, decision);
+        };
+        try {
+            return CompletableFuture.supplyAsync(lookUp, context.lookups).thenCompose(Function.identity());
+        } catch (RejectedExecutionException busy) {
+            boolean kept = postponed.offer(lookUp::get);
+            throw kept ? notStoredYet("the broker is busy") : busy;
+        }
+    }
+
+    /** Reads from the disk. */
+    private @Nullable OpenTransaction findDiscarded(long physicalOffset, Consumer<Half> check) {
+        MessageRecord record = store.recordAt(physicalOffset).orElse(null);
+        if (record == null || !record.topic().equals(HalfMessages.TOPIC)) {
+            return null;
+        }
+        long offset = DiscardedTransactions.originalOffset(record, record.queueOffset());
+        Half half = Half.of(
+                record.properties(), new Half.Position(physicalOffset, offset, offset, 0), record.storeMillis());
+        check.accept(half);
+        if (discarded.isDecided(offset)) {
+            return discarded.reopen(half);
+        }
+        // An operator may have reopened it.
+        OpenTransaction reopened = table.find(half.id());
+        return reopened != null && reopened.half.group().equals(half.group()) ? reopened : discarded.reopen(half);
     }
 
     private CompletionStage<@Nullable Void> repeated(
@@ -174,42 +234,134 @@ public final class Transactions {
 
     /** Appends the decision record, unless another request was first. */
     CompletionStage<@Nullable Void> decide(OpenTransaction open, Decision decision) {
-        if (open.half.physicalOffset() >= store.readableTo()) {
-            throw new RequestFailed(
-                    ResponseCode.SERVICE_NOT_AVAILABLE, "the half message is not confirmed yet; repeat the decision");
-        }
         OpenTransaction.Claim mine = new OpenTransaction.Claim(decision, new CompletableFuture<>());
         OpenTransaction.Claim first = open.claim.compareAndExchange(null, mine);
+        if (first != null && first.decision() == Decision.DISCARD && decision != Decision.DISCARD) {
+            return decideAfterDiscard(open, first, decision);
+        }
         if (first != null) {
             checkSame(open.half.id(), first.decision(), decision);
             return first.stored();
         }
-        if (decision == Decision.ROLLBACK || store.isInMemory(open.half.physicalOffset())) {
-            append(open, mine);
-        } else {
-            try {
-                context.lookups.execute(() -> append(open, mine));
-            } catch (RejectedExecutionException busy) {
-                release(open, mine, busy);
-            }
+        if (open.isDiscarded) {
+            table.remember(open.half, decision);
         }
+        if (open.half.physicalOffset() < store.readableTo()) {
+            dispatch(open, mine);
+            return mine.stored();
+        }
+        // The send did not wait for the flush or the slaves, or gave up waiting.
+        CompletableFuture<Void> confirmed = state.applied().whenComplete((done, failure) -> {
+            if (failure == null) {
+                dispatch(open, mine);
+            } else {
+                postpone(open, mine, "the broker's role has changed");
+            }
+        });
+        CompletableFuture<Void> unused = confirmed
+                .copy()
+                .orTimeout(CONFIRM_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((done, timeout) -> {
+                    if (timeout != null) {
+                        mine.stored().completeExceptionally(notStoredYet("the half message is not confirmed"));
+                    }
+                });
         return mine.stored();
     }
 
-    private void append(OpenTransaction open, OpenTransaction.Claim claim) {
+    private CompletionStage<@Nullable Void> decideAfterDiscard(
+            OpenTransaction open, OpenTransaction.Claim discard, Decision decision) {
+        Half half = open.half;
+        return discard.stored()
+                .handle((done, failure) -> state.applied())
+                .thenCompose(Function.identity())
+                .thenCompose(applied -> {
+                    if (table.find(half.physicalOffset(), null) == null) {
+                        return decideLate(
+                                half.physicalOffset(), half.id(), decision, ResponseCode.SYSTEM_ERROR, same -> {});
+                    }
+                    // The discard did not reach the log.
+                    open.claim.compareAndSet(discard, null);
+                    return decide(open, decision);
+                });
+    }
+
+    /** Appends on a thread that may read the half message. */
+    private void dispatch(OpenTransaction open, OpenTransaction.Claim claim) {
+        if (claim.decision() == Decision.ROLLBACK || store.isInMemory(open.half.physicalOffset())) {
+            append(open, claim);
+            return;
+        }
         try {
-            Message record = recordFor(open, claim.decision());
-            // If the append fails later, the claim stays, because the record may still be applied.
-            CompletableFuture<?> unused = state.appendUnapplied(
-                            record == null ? op(List.of(open.half.queueOffset())) : record, true)
-                    .whenComplete((appended, failure) -> finish(open.half, claim, record == null, appended));
-        } catch (RuntimeException failure) {
-            release(open, claim, failure instanceof StoreRefused refused ? StoreAnswers.of(refused) : failure);
+            context.lookups.execute(() -> append(open, claim));
+        } catch (RejectedExecutionException busy) {
+            postpone(open, claim, "the broker is busy");
         }
     }
 
+    private void append(OpenTransaction open, OpenTransaction.Claim claim) {
+        if (!claim.equals(open.claim.get())) {
+            claim.stored().completeExceptionally(notStoredYet("the broker's role has changed"));
+            return;
+        }
+        try {
+            Message record = recordFor(open, claim.decision());
+            long offset = open.half.queueOffset();
+            CompletableFuture<Appended> stored = record == null && open.isDiscarded
+                    ? state.commit(discarded, DiscardedTransactions.rollback(offset))
+                    : state.appendUnapplied(record == null ? op(List.of(offset)) : record, true);
+            // If the append fails later, the claim stays, because the record may still be applied.
+            CompletableFuture<?> unused =
+                    stored.whenComplete((appended, failure) -> finish(open.half, claim, record == null, appended));
+        } catch (StoreRefused refused) {
+            if (refused.reason() == StoreRefused.Reason.ILLEGAL) {
+                release(open, claim, StoreAnswers.of(refused));
+            } else {
+                postpone(open, claim, String.valueOf(refused.getMessage()));
+            }
+        } catch (RuntimeException failure) {
+            release(open, claim, failure);
+        }
+    }
+
+    /** Keeps the claim, so that the decision holds until its record can be appended. */
+    private void postpone(OpenTransaction open, OpenTransaction.Claim claim, String reason) {
+        boolean isKept = claim.decision() != Decision.DISCARD && postponed.offer(() -> append(open, claim));
+        if (isKept) {
+            claim.stored().completeExceptionally(notStoredYet(reason));
+        } else {
+            release(open, claim, new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, reason));
+        }
+    }
+
+    private static RequestFailed notStoredYet(String reason) {
+        return new RequestFailed(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "the decision is not stored yet: " + reason + "; the broker keeps trying while it is the master");
+    }
+
+    /** Tries each postponed decision once. Reads from the disk. */
+    void retryPostponed() {
+        List<Runnable> batch = new ArrayList<>();
+        postponed.drainTo(batch);
+        for (Runnable decision : batch) {
+            try {
+                decision.run();
+            } catch (RuntimeException failure) {
+                LOG.warn("postponed transaction decision refused reason=[{}]", failure.getMessage());
+            }
+        }
+    }
+
+    /** Drops the claims of an earlier mastership. Their records are applied or truncated by now. */
+    void releaseAll() {
+        postponed.clear();
+        discarded.releaseAll();
+        table.select(open -> true, 0, Integer.MAX_VALUE).forEach(open -> open.claim.set(null));
+    }
+
     private static void release(OpenTransaction open, OpenTransaction.Claim claim, RuntimeException failure) {
-        open.claim.set(null);
+        open.claim.compareAndSet(claim, null);
         claim.stored().completeExceptionally(failure);
     }
 
@@ -252,6 +404,9 @@ public final class Transactions {
         }
         Map<String, String> properties = Parking.properties(half);
         properties.remove(MessageProperties.HALF);
+        if (open.isDiscarded) {
+            properties.put(HalfMessages.ORIGINAL_OFFSET, Long.toString(open.half.queueOffset()));
+        }
         Message committed = parking.unpark(half, properties, SysFlag.COMMIT, half.physicalOffset());
         return committed == null ? null : context.delays.apply(committed);
     }
@@ -279,8 +434,14 @@ public final class Transactions {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR, "the transaction is already open, or its topic was deleted");
         }
+        long original = DiscardedTransactions.originalOffset(record, -1);
+        if (original >= 0 && discarded.isDecided(original)) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, "the transaction was committed or rolled back after it was discarded");
+        }
+        Message half = HalfMessages.half(message, "");
         try {
-            return prepare(message, "", true).handle(StoreAnswers::outcome);
+            return open(original < 0 ? half : HalfMessages.reopened(half, original), true).handle(StoreAnswers::outcome);
         } catch (StoreRefused refused) {
             throw StoreAnswers.of(refused);
         }

@@ -12,6 +12,7 @@ import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,17 +29,25 @@ class TransactionChecksTest {
     private static final TransactionSettings SETTINGS =
             new TransactionSettings(true, 1_000, 1_000, 15, Long.MAX_VALUE, 10);
 
+    private static final CompletableFuture<?> DELIVERED = CompletableFuture.completedFuture(null);
+
     @TempDir
     Path folder;
 
     @Test
     void aFullDiskUsesUpNoChecks() throws Exception {
-        assertThat(checksSent(folder.resolve("free"))).containsExactly("open");
-        assertThat(checksSent(new FullDisk().wrapPath(folder).resolve("full"))).isEmpty();
+        assertThat(checksSent(folder.resolve("free"), DELIVERED, 1)).containsExactly("open");
+        assertThat(checksSent(new FullDisk().wrapPath(folder).resolve("full"), DELIVERED, 0)).isEmpty();
+    }
+
+    @Test
+    void undeliveredCheckIsNotCounted() throws Exception {
+        assertThat(checksSent(folder.resolve("failed"), CompletableFuture.failedFuture(new IOException("closed")), 0))
+                .containsExactly("open");
     }
 
     /** The ids that one step checks when a transaction is overdue. */
-    private List<String> checksSent(Path root) throws Exception {
+    private List<String> checksSent(Path root, CompletableFuture<?> delivery, int expectedCount) throws Exception {
         List<String> checked = new ArrayList<>();
         try (MessagingFixture broker = new MessagingFixture(root, new PullSettings(true, 1_000, true, 100), false);
                 StateLog state = new StateLog(
@@ -54,6 +64,7 @@ class TransactionChecksTest {
             state.catchUp();
             Transactions transactions = new Transactions(
                     table,
+                    new DiscardedTransactions(() -> 0),
                     new Parking(store, broker.topics),
                     state,
                     new Transactions.Context(
@@ -65,13 +76,18 @@ class TransactionChecksTest {
             TransactionChecks checks = new TransactionChecks(
                     table,
                     transactions,
-                    (group, topic) -> (id, half) -> checked.add(id),
+                    (group, topic) -> (id, half) -> {
+                        checked.add(id);
+                        return delivery;
+                    },
                     state,
                     broker.topics,
                     (topic, offset) -> {},
                     new LogLimiter(broker.clock, "checks", Duration.ofSeconds(10), 20));
 
             long unused = checks.step(broker.clock.wallMillis() + SETTINGS.timeoutMillis());
+            state.applied().get();
+            assertThat(table.find("open").checks.count()).isEqualTo(expectedCount);
         }
         return checked;
     }
