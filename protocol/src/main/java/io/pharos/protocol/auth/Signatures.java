@@ -27,6 +27,9 @@ public final class Signatures {
     /** What the original's clients add after they have signed; its brokers add them before. */
     private static final Set<String> ZONE_FIELDS = Set.of("__ZONE_NAME", "__ZONE_MODE");
 
+    /** Java clients up to 4.9.3 do not sign it. It only caps the number of results of a query. */
+    private static final String UNIQUE_KEY_QUERY = "_UNIQUE_KEY_QUERY";
+
     private Signatures() {}
 
     /** The fields with those that sign them and the body. A signature that is there already is replaced. */
@@ -50,7 +53,9 @@ public final class Signatures {
             return false;
         }
         return MessageDigest.isEqual(given, sign(fields, body, credential, Set.of()))
-                || (hasZone(fields) && MessageDigest.isEqual(given, sign(fields, body, credential, ZONE_FIELDS)));
+                || (hasZone(fields) && MessageDigest.isEqual(given, sign(fields, body, credential, ZONE_FIELDS)))
+                || (fields.get(UNIQUE_KEY_QUERY) != null
+                        && MessageDigest.isEqual(given, sign(fields, body, credential, Set.of(UNIQUE_KEY_QUERY))));
     }
 
     /** Whether bytes are the signature of a text, as gRPC clients sign the date of a call. Takes constant time. */

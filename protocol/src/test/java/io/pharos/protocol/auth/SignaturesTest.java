@@ -31,6 +31,15 @@ class SignaturesTest {
         assertThat(signed.get("Signature")).isEqualTo("vX6jW2Q9g11lvMjNC+gReuZ8fTQ=");
     }
 
+    @Test
+    void oldClientsNeedNotSignTheUniqueKeyFlag() {
+        ExtFields signed = Signatures.signed(ExtFields.of("topic", "T"), Command.NO_BODY, OPS);
+        ExtFields query = with(signed, "_UNIQUE_KEY_QUERY", "true");
+        assertThat(Signatures.areSigned(query, Command.NO_BODY, OPS)).isTrue();
+        assertThat(Signatures.areSigned(with(query, "key", "k"), Command.NO_BODY, OPS))
+                .isFalse();
+    }
+
     @Property(tries = 300)
     void whateverIsSignedIsKnownAndNoChangeIs(
             @ForAll @Size(max = 6)

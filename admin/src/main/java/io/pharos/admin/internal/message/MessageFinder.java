@@ -53,6 +53,7 @@ public final class MessageFinder {
     public Partial<List<StoredMessage>> byId(String topic, String id) {
         requireText(id);
         OldestMessages found = new OldestMessages(MAX_ID_MATCHES);
+        // Without _UNIQUE_KEY_QUERY, which Apache RocketMQ 5 includes in a signature and 4.9 leaves out.
         return search(
                 topic,
                 found,
@@ -61,7 +62,7 @@ public final class MessageFinder {
                                 indexed(
                                         broker,
                                         new QueryMessage(
-                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, true)))
+                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, false)))
                         .filter(record -> id.equals(StoredMessage.idOf(record))
                                 || id.equalsIgnoreCase(StoredMessage.offsetIdOf(record)))
                         .filter(record -> topic.equals(record.topic())
