@@ -24,6 +24,7 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.EagerContentHandler;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Console implements AutoCloseable {
     private static final int MAX_THREADS = 24;
     private static final int MAX_CONNECTIONS = 256;
+    private static final int IDLE_MILLIS_AT_LIMIT = 2_000;
     private static final int MAX_REQUEST_BYTES = 1 << 20;
 
     private final ConsoleConfig config;
@@ -106,6 +108,9 @@ public final class Console implements AutoCloseable {
         threads.setName("console");
         threads.setStopTimeout(1000);
         javalin.jetty.threadPool = threads;
+        // A request gets a thread only when its body has arrived, or is larger than this buffer.
+        javalin.jetty.modifyServer(jetty -> jetty.setHandler(new EagerContentHandler(
+                new EagerContentHandler.RetainedContentLoaderFactory(Routes.BUFFERED_BODY_BYTES, -1, false))));
         javalin.jetty.addConnector(this::connector);
 
         Set<String> hostNames = new HashSet<>(config.hostNames());
@@ -126,7 +131,9 @@ public final class Console implements AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        jetty.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, connector));
+        NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
+        limit.setEndPointIdleTimeout(IDLE_MILLIS_AT_LIMIT);
+        jetty.addBean(limit);
         return connector;
     }
 

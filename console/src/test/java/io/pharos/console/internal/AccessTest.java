@@ -3,6 +3,7 @@ package io.pharos.console.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -16,10 +17,18 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -191,6 +200,55 @@ class AccessTest {
 
             assertThat(error).contains("operatorAllow");
             assertThat(guarded.config().number("fileReservedTime")).isNotEqualTo(1);
+        }
+    }
+
+    @Test
+    void largeJsonIsRefusedBeforeItIsBuilt() throws Exception {
+        String many = "{'name':[" + "{},".repeat(6_000) + "{}]}";
+
+        new ApiClient(withLogin).expect(413, "POST", "/session", many);
+        assertThat(new ApiClient(open).expect(400, "POST", "/topics", many).toString())
+                .contains("JSON tokens");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/api/session, 1", "/api/session, 100000", "/api/topics, 1", "/api/topics, 100000"})
+    void unfinishedRequestsLeaveThreadsForOthers(String path, int sentBytes) throws Exception {
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 30; i++) {
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(), URI.create(open.url()).getPort());
+                stalled.add(socket);
+                String head = "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nX-Requested-With: test\r\n"
+                        + "Content-Length: " + (sentBytes + 100) + "\r\n\r\n";
+                socket.getOutputStream().write((head + " ".repeat(sentBytes)).getBytes(StandardCharsets.UTF_8));
+            }
+            // Below the idle timeout, which would free the threads.
+            assertTimeoutPreemptively(
+                    Duration.ofSeconds(20),
+                    () -> assertThat(new ApiClient(open).send("GET", "/", "").statusCode())
+                            .isEqualTo(200));
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void simultaneousLoginsAllSucceed() throws Exception {
+        Callable<?> login = () ->
+                new ApiClient(withLogin).expect(200, "POST", "/session", "{'name':'olga','password':'olgas password'}");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<?> done :
+                    Stream.generate(() -> threads.submit(login)).limit(5).toList()) {
+                assertThat(done.get().toString()).contains("olga");
+            }
+        } finally {
+            threads.shutdownNow();
         }
     }
 }

@@ -25,7 +25,10 @@ public final class Sessions {
     private final Cache<String, Integer> failures;
 
     /** A password check occupies a core, which {@code standalone} shares with its broker. */
-    private final Semaphore passwordChecks = new Semaphore(2);
+    private final Semaphore passwordChecks = new Semaphore(2, true);
+
+    /** Logins that are checked or wait for a check. Each holds a server thread. */
+    private final Semaphore logins = new Semaphore(12);
 
     /** The caller of a request. The name is null if the console has no login. */
     public record User(@Nullable String name, Role role) {}
@@ -54,10 +57,14 @@ public final class Sessions {
         if (users == null) {
             return Optional.empty();
         }
-        if (failures.asMap().getOrDefault(address, 0) >= MAX_FAILURES || !passwordChecks.tryAcquire()) {
+        if (isLockedOut(address) || !logins.tryAcquire()) {
             throw new ThrottledException();
         }
+        passwordChecks.acquireUninterruptibly();
         try {
+            if (isLockedOut(address)) {
+                throw new ThrottledException();
+            }
             Optional<Account> account = users.find(name);
             if (!account.map(Account::password).orElse(PasswordHash.NONE).matches(password)) {
                 failures.asMap().merge(address, 1, Integer::sum);
@@ -70,7 +77,12 @@ public final class Sessions {
             return Optional.of(token);
         } finally {
             passwordChecks.release();
+            logins.release();
         }
+    }
+
+    private boolean isLockedOut(String address) {
+        return failures.asMap().getOrDefault(address, 0) >= MAX_FAILURES;
     }
 
     /** The user of a session, with the current role. A new password or the user's removal ends the session. */

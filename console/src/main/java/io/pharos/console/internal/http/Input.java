@@ -1,5 +1,6 @@
 package io.pharos.console.internal.http;
 
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The fields of a request: the query of a GET, otherwise the JSON body. A bad value is reported with its field. */
 public final class Input {
+    private static final int MAX_SMALL_BODY_BYTES = 8 * 1024;
     private static final Instant LATEST_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
     private final Context context;
@@ -40,15 +42,37 @@ public final class Input {
     }
 
     static Input ofBody(Context context) {
+        return parse(context, context.bodyAsBytes());
+    }
+
+    /** For callers without a session. Reads only what the server has buffered, so it never waits for them. */
+    static Input ofSmallBody(Context context) {
+        byte[] body;
+        try {
+            body = context.bodyInputStream().readNBytes(MAX_SMALL_BODY_BYTES + 1);
+        } catch (IOException unreadable) {
+            throw new ApiException(400, null, "the request body is incomplete");
+        }
+        if (body.length > MAX_SMALL_BODY_BYTES) {
+            throw new ApiException(413, null, "this request may have at most " + MAX_SMALL_BODY_BYTES + " bytes");
+        }
+        return parse(context, body);
+    }
+
+    private static Input parse(Context context, byte[] body) {
         if (!context.queryParamMap().isEmpty()) {
             throw new ApiException(400, null, "this request takes its fields in a JSON body, not in the query");
         }
         try {
-            byte[] body = context.bodyAsBytes();
             JsonNode parsed = body.length == 0 ? Json.MAPPER.createObjectNode() : Json.MAPPER.readTree(body);
             if (parsed instanceof ObjectNode object) {
                 return new Input(context, object);
             }
+        } catch (StreamConstraintsException tooLarge) {
+            throw new ApiException(
+                    400,
+                    null,
+                    "the request body has more than " + Json.MAX_TOKENS + " JSON tokens, or is nested too deeply");
         } catch (IOException malformed) {
             // The parser's message quotes the input, which may be a password.
             throw new ApiException(400, null, "the request body is not valid JSON, or repeats a field");

@@ -2,6 +2,8 @@ package io.pharos.console.internal.http;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +16,14 @@ import java.time.Instant;
 
 /** The API's JSON. As in the command line's output, times are ISO 8601 and enum constants are lower case. */
 public final class Json {
-    static final ObjectMapper MAPPER = JsonMapper.builder()
+    /** A parsed token takes far more heap than its text. */
+    static final int MAX_TOKENS = 10_000;
+
+    static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(MAX_TOKENS)
+                            .build())
+                    .build())
             .addModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
             .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
             .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)

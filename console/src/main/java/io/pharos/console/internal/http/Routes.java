@@ -15,6 +15,7 @@ import io.pharos.protocol.frame.Quoted;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -23,6 +24,12 @@ import org.slf4j.LoggerFactory;
 /** Registers API handlers. A read requires a viewer. A change requires an operator and is audited. */
 public final class Routes {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+
+    /** The server buffers this much of a body before it calls a handler. */
+    public static final int BUFFERED_BODY_BYTES = 32 * 1024;
+
+    /** A larger body keeps a thread waiting until it has arrived. */
+    private final Semaphore largeBodies = new Semaphore(4);
 
     private final RoutesConfig config;
     private final Sessions sessions;
@@ -51,7 +58,7 @@ public final class Routes {
     public void readByPost(String path, Function<Input, Object> handler) {
         config.post(path, context -> {
             user(context);
-            respond(context, handler.apply(Input.ofBody(context)));
+            respond(context, handler.apply(body(context)));
         });
     }
 
@@ -61,7 +68,7 @@ public final class Routes {
             User user = user(context);
             Input input = null;
             try {
-                input = Input.ofBody(context);
+                input = body(context);
                 if (user.role() != Role.OPERATOR) {
                     throw new ApiException(403, null, "a viewer cannot make changes; log in as an operator");
                 }
@@ -85,7 +92,22 @@ public final class Routes {
 
     /** A handler that needs no session. */
     void open(HandlerType method, String path, Function<Input, Object> handler) {
-        config.addHttpHandler(method, path, context -> respond(context, handler.apply(Input.ofBody(context))));
+        config.addHttpHandler(method, path, context -> respond(context, handler.apply(Input.ofSmallBody(context))));
+    }
+
+    private Input body(Context context) {
+        if (context.header("Transfer-Encoding") == null
+                && context.req().getContentLengthLong() < BUFFERED_BODY_BYTES / 2) {
+            return Input.ofBody(context);
+        }
+        if (!largeBodies.tryAcquire()) {
+            throw new ApiException(429, null, "too many large requests are in progress; try again");
+        }
+        try {
+            return Input.ofBody(context);
+        } finally {
+            largeBodies.release();
+        }
     }
 
     User user(Context context) {
