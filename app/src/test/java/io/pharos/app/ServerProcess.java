@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,6 +66,19 @@ final class ServerProcess implements AutoCloseable {
             }
         }
         throw new AssertionError("not started: " + lines + errors());
+    }
+
+    /** Keeps a server that logs much from blocking on its output. */
+    void discardOutput() {
+        Thread reader = new Thread(() -> {
+            try {
+                out.transferTo(Writer.nullWriter());
+            } catch (IOException ended) {
+                // The process is gone.
+            }
+        });
+        reader.setDaemon(true);
+        reader.start();
     }
 
     boolean isAlive() {

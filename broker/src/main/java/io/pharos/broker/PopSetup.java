@@ -72,6 +72,10 @@ final class PopSetup implements PopRules, PopProgress {
         files.role().register(service);
         files.offsets().follow(this);
         messaging.groups().poppedLastBy(service::poppedLast);
+        messaging
+                .retrying()
+                .countPopRetriesBy((group, record) ->
+                        service.retries(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset()));
     }
 
     PopService service() {
@@ -114,6 +118,11 @@ final class PopSetup implements PopRules, PopProgress {
     @Override
     public void offsetsReset(String group, String topic) {
         service.offsetsReset(group, topic);
+    }
+
+    @Override
+    public void offsetCommitted(String group, String topic, int queueId, long offset) {
+        service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
     }
 
     @Override

@@ -85,7 +85,7 @@ class DeferredFailoverTest {
         group.sendUntilStored(first, "plain");
         EndTransaction before = half(first, "before", SysFlag.COMMIT);
         EndTransaction after = half(first, "after", SysFlag.COMMIT);
-        group.setClockAhead(Duration.ofHours(72));
+        group.setClockAhead(Duration.ofDays(3));
         await().until(() -> "0".equals(group.info(first).get("pharosOpenTransactions")));
         Broker second = group.start(2, SETTINGS);
         group.awaitSlaves(first, 1);

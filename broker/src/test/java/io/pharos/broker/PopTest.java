@@ -22,11 +22,14 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
 import java.nio.charset.StandardCharsets;
@@ -113,6 +116,92 @@ class PopTest {
         await().until(() -> committed() == 1);
         assertThat(BrokerRig.bodies(rig.ask(broker, BrokerRig.pull("%DLQ%" + GROUP, 0, 0))))
                 .containsExactly("poison");
+    }
+
+    private void retryAtMost(int times) throws Exception {
+        ok(new CreateGroup(GroupConfig.decode(
+                StandardCharsets.UTF_8.encode("{\"groupName\":\"" + GROUP + "\",\"retryMaxTimes\":" + times + "}"))));
+    }
+
+    private static PopMessage inOrder(int max, long invisibleMillis) {
+        return new PopMessage(GROUP, TOPIC, 0, max, invisibleMillis, LONG, 0, true, null, null, true, null);
+    }
+
+    private List<MessageRecord> deadLetters() throws Exception {
+        return Records.of(rig.ask(broker, BrokerRig.pull("%DLQ%" + GROUP, 0, 0)).body());
+    }
+
+    @Test
+    void messageWithTheLargestPropertiesBecomesADeadLetter() throws Exception {
+        retryAtMost(0);
+        int length = MessageProperties.MAX_BYTES;
+        while (rig.send(broker, TOPIC, "large", MessageProperties.format(Map.of("p", "x".repeat(length))))
+                        .code()
+                != 0) {
+            length--;
+        }
+        send("next");
+        assertThat(pop(inOrder(1, 0))).extracting(Received::body).containsExactly("large");
+
+        assertThat(pop(inOrder(1, LONG))).extracting(Received::body).containsExactly("next");
+
+        MessageRecord dead = deadLetters().get(0);
+        assertThat(MessageProperties.get(dead.properties(), "p")).hasSize(length);
+        long original =
+                Records.of(ok(BrokerRig.pull(TOPIC, 0, 0)).body()).get(0).physicalOffset();
+        ok(new SendBack(original, "pullers", 1, null, null, false, 16));
+    }
+
+    @Test
+    void messageWhoseDeadLetterIsRefusedGoesBackToTheConsumer() throws Exception {
+        retryAtMost(0);
+        ok(new CreateTopic(new TopicConfig("%DLQ%" + GROUP, 1, 1, 4, 0, false, "SINGLE_TAG", Map.of()), "", null));
+        send("second", "third");
+        pop(inOrder(1, 0));
+
+        Received again = pop(inOrder(1, LONG)).get(0);
+
+        assertThat(again.body).isEqualTo("second");
+        assertThat(again.retries).isEqualTo(1);
+        ack(again);
+        assertThat(pop(inOrder(1, LONG))).extracting(Received::body).containsExactly("third");
+    }
+
+    @Test
+    void deadLetterCountsAllDeliveries() throws Exception {
+        retryAtMost(2);
+        send("poison");
+        for (int i = 0; i < 3; i++) {
+            assertThat(pop(request(0, LONG))).extracting(Received::retries).containsExactly(i);
+        }
+        assertThat(pop(request(0, 0))).isEmpty();
+
+        await().until(() -> committed() == 1);
+        assertThat(deadLetters()).extracting(MessageRecord::reconsumeTimes).containsExactly(3);
+    }
+
+    @Test
+    void orderedPopRedeliversOnlyUnacknowledgedMessages() throws Exception {
+        send("m0", "m1", "m2");
+        List<Received> first = pop(inOrder(3, LONG));
+        ack(first.get(1));
+        ack(first.get(2));
+        change(first.get(0), 0);
+
+        assertThat(pop(inOrder(3, LONG))).extracting(Received::body).containsExactly("m0");
+    }
+
+    @Test
+    void committedOffsetRewindsAGroupThatPops() throws Exception {
+        send("a", "b", "c");
+        for (Received message : pop(request(LONG, 0))) {
+            ack(message);
+        }
+        await().until(() -> committed() == 3);
+
+        ok(new UpdateConsumerOffset(GROUP, TOPIC, 0, 1));
+
+        assertThat(pop(request(LONG, LONG))).extracting(Received::body).containsExactly("b", "c");
     }
 
     @Test

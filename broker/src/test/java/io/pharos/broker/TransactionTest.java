@@ -205,7 +205,7 @@ class TransactionTest {
 
     /** Lets all open transactions reach the retention time. */
     private void discardAll() {
-        rig.advance(Duration.ofHours(72));
+        rig.advance(Duration.ofDays(3));
         await().until(() -> rig.stat(OPEN) == 0);
     }
 
@@ -261,7 +261,8 @@ class TransactionTest {
             halves.add(prepare("m" + i));
         }
         rig.connectProducer();
-        await().pollInterval(Duration.ofMillis(1)).until(() -> !rig.bodies(HalfMessages.DISCARD_TOPIC).isEmpty());
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> !rig.bodies(HalfMessages.DISCARD_TOPIC).isEmpty());
 
         List<CompletableFuture<Command>> commits = Stream.concat(halves.stream(), halves.stream())
                 .map(half -> rig.asking(half.end(GROUP, COMMIT, true)))
@@ -276,7 +277,8 @@ class TransactionTest {
         rig.close();
         rig = new DeferredRig(folder, "flushDiskType", "SYNC_FLUSH");
         for (int i = 0; i < 50; i++) {
-            assertThat(rig.ask(prepare("m" + i, "WAIT=false").end(COMMIT)).remark()).isNull();
+            assertThat(rig.ask(prepare("m" + i, "WAIT=false").end(COMMIT)).remark())
+                    .isNull();
         }
         assertThat(rig.bodies(TOPIC)).hasSize(50);
     }

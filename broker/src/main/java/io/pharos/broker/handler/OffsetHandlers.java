@@ -183,7 +183,10 @@ public final class OffsetHandlers {
                         group, new QueueName(request.topic(), request.queueId()), connectionId, request.commitOffset());
         Commit outcome = offsets.commit(group, request.topic(), request.queueId(), request.commitOffset(), !isProgress);
         return switch (outcome) {
-            case TAKEN, SAME -> Reply.OK;
+            case TAKEN, SAME -> {
+                offsets.movePops(group, request.topic(), request.queueId(), request.commitOffset());
+                yield Reply.OK;
+            }
             case LOWER ->
                 Reply.failed(
                         ResponseCode.SYSTEM_ERROR,

@@ -297,6 +297,11 @@ public final class Offsets {
         pop = progress;
     }
 
+    /** Lets pops continue at an offset that a client has committed. */
+    public void movePops(String group, String topic, int queueId, long offset) {
+        pop.offsetCommitted(group, topic, queueId, offset);
+    }
+
     /** How many messages at or after its offset a group has acknowledged by pop. */
     public long finishedAfter(String group, String topic, int queueId, long offset) {
         return pop.finishedAfter(group, topic, queueId, offset);

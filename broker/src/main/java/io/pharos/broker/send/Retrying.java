@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 
 /**
  * What becomes of messages that a consumer could do nothing with: another try, or a dead letter. One rule for both ways
@@ -39,6 +41,7 @@ public final class Retrying {
     private volatile SendSettings settings;
     private final SendObserver observer;
     private final HostShares newTopics;
+    private volatile ToIntBiFunction<String, MessageRecord> popRetries = (group, record) -> 0;
 
     /**
      * Stores into a store.
@@ -60,6 +63,11 @@ public final class Retrying {
         this.settings = settings;
         this.observer = observer;
         this.newTopics = newTopics;
+    }
+
+    /** Sets the source of a group's pop retries of a message, which its record does not count. */
+    public void countPopRetriesBy(ToIntBiFunction<String, MessageRecord> source) {
+        popRetries = source;
     }
 
     void configure(SendSettings next) {
@@ -122,13 +130,32 @@ public final class Retrying {
         }
         Integer asked = request.maxReconsumeTimes();
         int max = asked == null ? retry.maxTimes() : asked;
-        boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || record.reconsumeTimes() >= max;
+        // The broker's own lease of a dead letter is not a retry.
+        int retries = record.reconsumeTimes()
+                + Math.min(popRetries.applyAsInt(request.group(), record), Math.max(0, retry.maxTimes()));
+        boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || retries >= max;
+        return sendBack(request, record, retries, dead, host, creating);
+    }
+
+    private CompletionStage<Reply> sendBack(
+            SendBack request, MessageRecord record, int retries, boolean dead, String host, Executor creating) {
         String name = (dead ? Names.DEAD_LETTERS : Names.RETRY) + request.group();
         TopicConfig topic = topics.find(name);
-        return topic != null
-                ? store(request, record, topic, dead)
-                : CompletableFuture.supplyAsync(() -> created(name, dead ? 1 : retry.queues(), host), creating)
-                        .thenCompose(created -> store(request, record, created, dead));
+        Function<TopicConfig, CompletionStage<Reply>> storeIn = target -> {
+            writability.checkTopic(target);
+            int level = dead ? 0 : request.delayLevel() > 0 ? request.delayLevel() : FIRST_LEVEL + retries;
+            Message copy =
+                    RetryProperties.trimmed(settings.waiting().enter(again(record, target, level, retries)), dead);
+            return dead || RetryProperties.fits(copy)
+                    ? store(request, record, copy, dead)
+                    : sendBack(request, record, retries, true, host, creating);
+        };
+        if (topic != null) {
+            return storeIn.apply(topic);
+        }
+        int queues = dead ? 1 : groups.of(request.group()).queues();
+        return CompletableFuture.supplyAsync(() -> created(name, queues, host), creating)
+                .thenCompose(storeIn);
     }
 
     /** The topic of a group's retries or dead letters; the group may be one that its consumer has made up. */
@@ -141,34 +168,31 @@ public final class Retrying {
         return newTopics.create(host, () -> topics.createForRetry(name, queues));
     }
 
-    private CompletionStage<Reply> store(SendBack request, MessageRecord record, TopicConfig topic, boolean dead) {
-        writability.checkTopic(topic);
-        int level = dead ? 0 : request.delayLevel() > 0 ? request.delayLevel() : FIRST_LEVEL + record.reconsumeTimes();
+    private CompletionStage<Reply> store(SendBack request, MessageRecord record, Message copy, boolean dead) {
         try {
             // The consumer goes on behind the message when it hears that this one is kept: no less will do than for a
             // new one.
-            return store.append(settings.waiting().enter(again(record, topic, level)), true)
-                    .handle((appended, failure) -> {
-                        Appended stored = StoreAnswers.outcome(appended, failure);
-                        if (!stored.replicated()) {
-                            throw new RequestFailed(
-                                    StoreAnswers.codeOf(stored),
-                                    "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
-                        }
-                        if (!stored.durable()) {
-                            throw new RequestFailed(
-                                    ResponseCode.FLUSH_DISK_TIMEOUT,
-                                    "the disk did not have the message in time; it may come twice, send it back again");
-                        }
-                        observer.sentBack(request.group(), originalTopic(record.topic(), record.properties()), dead);
-                        return Reply.OK;
-                    });
+            return store.append(copy, true).handle((appended, failure) -> {
+                Appended stored = StoreAnswers.outcome(appended, failure);
+                if (!stored.replicated()) {
+                    throw new RequestFailed(
+                            StoreAnswers.codeOf(stored),
+                            "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
+                }
+                if (!stored.durable()) {
+                    throw new RequestFailed(
+                            ResponseCode.FLUSH_DISK_TIMEOUT,
+                            "the disk did not have the message in time; it may come twice, send it back again");
+                }
+                observer.sentBack(request.group(), originalTopic(record.topic(), record.properties()), dead);
+                return Reply.OK;
+            });
         } catch (StoreRefused refused) {
             throw StoreAnswers.of(refused);
         }
     }
 
-    private Message again(MessageRecord record, TopicConfig topic, int level) {
+    private Message again(MessageRecord record, TopicConfig topic, int level, int retries) {
         // The original took zeros, which the store refuses.
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
@@ -183,7 +207,7 @@ public final class Retrying {
                 record.sysFlag(),
                 record.bornMillis(),
                 record.bornHost(),
-                record.reconsumeTimes() + 1,
+                retries + 1,
                 0,
                 MessageProperties.format(properties),
                 record.body());

@@ -171,6 +171,7 @@ public final class Sending {
                 request.body());
         if (isBack) {
             message = retrying.perhapsDead(message, request);
+            message = RetryProperties.trimmed(message, message.topic().startsWith(Names.DEAD_LETTERS));
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         String uniqueKey = Objects.requireNonNull(key == null ? added : key);

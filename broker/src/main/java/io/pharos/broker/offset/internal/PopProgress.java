@@ -15,6 +15,9 @@ public interface PopProgress {
     /** A group's offsets in a topic were reset. */
     default void offsetsReset(String group, String topic) {}
 
+    /** A client has set a group's offset in a queue. */
+    default void offsetCommitted(String group, String topic, int queueId, long offset) {}
+
     /**
      * Removes a group's progress before its offsets are deleted or replaced, and waits until that is confirmed.
      *

@@ -1,20 +1,50 @@
 package io.pharos.broker.pop.internal;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link Encoder} wrote. Throws {@link BufferUnderflowException} if the bytes end too early. */
 final class Decoder {
+    private static final int WINDOW_BYTES = 64 * 1024;
+
     private final ByteBuffer bytes;
+
+    /** Refills the buffer; null if the buffer has all input. */
+    private final @Nullable InputStream source;
 
     Decoder(ByteBuffer bytes) {
         this.bytes = bytes.slice();
+        source = null;
+    }
+
+    /** Its methods throw {@link UncheckedIOException} if the stream fails. */
+    Decoder(InputStream source) {
+        bytes = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
+        this.source = source;
+    }
+
+    private void fill(int needed) {
+        if (source != null && bytes.remaining() < needed) {
+            bytes.compact();
+            try {
+                bytes.position(
+                        bytes.position() + source.readNBytes(bytes.array(), bytes.position(), bytes.remaining()));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+            bytes.flip();
+        }
     }
 
     boolean hasMore() {
+        fill(1);
         return bytes.hasRemaining();
     }
 
@@ -23,6 +53,7 @@ final class Decoder {
         byte next;
         int shift = 0;
         do {
+            fill(1);
             next = bytes.get();
             zigzag |= (next & 0x7FL) << shift;
             shift += 7;
@@ -33,7 +64,7 @@ final class Decoder {
     /** The number of items that follow, each of at least one byte. */
     int count() {
         long count = number();
-        if (count < 0 || count > bytes.remaining()) {
+        if (count < 0 || count > (source == null ? bytes.remaining() : Integer.MAX_VALUE)) {
             throw new BufferUnderflowException();
         }
         return (int) count;
@@ -49,10 +80,12 @@ final class Decoder {
         return values;
     }
 
+    /** Equal texts share one string, because many queues have the same long names. */
     String text() {
         byte[] utf8 = new byte[count()];
+        fill(utf8.length);
         bytes.get(utf8);
-        return new String(utf8, StandardCharsets.UTF_8);
+        return new String(utf8, StandardCharsets.UTF_8).intern();
     }
 
     GroupQueue queue() {

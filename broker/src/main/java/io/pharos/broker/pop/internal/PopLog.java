@@ -4,8 +4,11 @@ import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -156,12 +159,21 @@ final class PopLog implements StateComponent {
 
     @Override
     public void restore(byte @Nullable [] snapshot) throws IOException {
+        state.restore(snapshot == null ? null : new ByteArrayInputStream(snapshot));
+    }
+
+    @Override
+    public void restoreFrom(InputStream snapshot) throws IOException {
+        state.restore(snapshot);
+    }
+
+    @Override
+    public void installFrom(InputStream snapshot, Path directory) throws IOException {
         state.restore(snapshot);
     }
 
     @Override
     public Snapshot snapshot() {
-        byte[] encoded = state.encode();
-        return () -> encoded;
+        return state.snapshot();
     }
 }

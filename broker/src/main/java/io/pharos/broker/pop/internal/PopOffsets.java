@@ -95,6 +95,16 @@ final class PopOffsets {
                 : Math.max(min, store.maxOffset(topic, queue.queueId()) - 1);
     }
 
+    /** Moves a queue to an offset that a client has committed. One after the cursor is left to {@link #align}. */
+    CompletableFuture<Void> followCommit(GroupQueue queue, long offset) {
+        PopQueue known = state.find(queue);
+        PopQueue.Position position = known == null ? null : known.position();
+        if (position == null || offset == position.consumed() || offset > position.cursor()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return log.commit(new PopChange.Seek(queue, offset)).thenRun(() -> publish(queue));
+    }
+
     /** Where the next pop would start in a queue without pop state. */
     long start(GroupQueue queue) throws IOException {
         return Math.max(committed(queue), store.minOffset(queue.topic(), queue.queueId()));

@@ -1,5 +1,7 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.store.Found;
@@ -9,7 +11,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +25,13 @@ final class PopPlan {
 
     /** A dead letter that could not be stored is tried again after this time. */
     private static final long DEAD_LETTER_LEASE_MILLIS = 30_000;
+
+    private static final Set<Integer> TRANSIENT_CODES = Set.of(
+            ResponseCode.SYSTEM_BUSY,
+            ResponseCode.SERVICE_NOT_AVAILABLE,
+            ResponseCode.FLUSH_DISK_TIMEOUT,
+            ResponseCode.FLUSH_SLAVE_TIMEOUT,
+            ResponseCode.SLAVE_NOT_AVAILABLE);
 
     private final PopContext context;
     private final Poll poll;
@@ -106,7 +117,7 @@ final class PopPlan {
             }
             MessageRecord record = Records.of(found.buffers().get(0)).get(0);
             int retries = offer.repeated() ? Math.max(0, lease.attempts() - 1) : lease.attempts();
-            if (retries <= maxRetries || offer.repeated()) {
+            if (retries <= maxRetries || offer.repeated() || queue.pollRefusedDeadLetter(lease.offset())) {
                 again.add(new Popped.Delivery(key, record, retries));
                 popTime = Math.max(popTime, lease.popTime() + 1);
                 bytes += record.size();
@@ -190,7 +201,16 @@ final class PopPlan {
                 .whenComplete((acknowledged, failure) -> {
                     if (failure == null) {
                         wakeUp.run();
-                    } else if (context.setup().noise().allows()) {
+                        return;
+                    }
+                    if (isPermanent(failure)) {
+                        // Only a consumer can end this message, so it must not stay hidden and block its queue.
+                        queue.deadLetterRefused(lease.offset());
+                        CompletableFuture<?> unusedReturn = context.log()
+                                .commit(new PopChange.Extend(key, lease.offset(), ownPopTime, nowMillis, true))
+                                .thenRun(wakeUp);
+                    }
+                    if (context.setup().noise().allows()) {
                         LOG.warn(
                                 "dead letter not stored, will retry queue=[{}] offset=[{}] reason=[{}]",
                                 key,
@@ -198,6 +218,11 @@ final class PopPlan {
                                 failure.getMessage());
                     }
                 });
+    }
+
+    private static boolean isPermanent(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof RequestFailed refusal && !TRANSIENT_CODES.contains(refusal.code());
     }
 
     private void submit(PopQueue queue, PopQueue.Offer offer, PopChange.OfQueue change, boolean wakes) {

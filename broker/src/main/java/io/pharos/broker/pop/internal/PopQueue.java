@@ -23,6 +23,9 @@ final class PopQueue {
     private final Set<Long> reservedLeases = new HashSet<>();
     private int pendingDeliveries;
 
+    /** Messages whose dead letter was refused, and which go to a consumer once more. Not stored. */
+    private final Set<Long> refusedDeadLetters = new HashSet<>();
+
     /** Counts the times that {@link #reservedCursor} was given up. */
     private int generation;
 
@@ -145,6 +148,15 @@ final class PopQueue {
         int attempts = change.suspend() ? Math.max(0, old.attempts() - 1) : old.attempts();
         leases.replace(new Lease(old.offset(), old.popTime(), change.visibleAt(), attempts));
         return true;
+    }
+
+    synchronized void deadLetterRefused(long offset) {
+        refusedDeadLetters.add(offset);
+    }
+
+    /** Whether the dead letter of a message was refused since the last call. */
+    synchronized boolean pollRefusedDeadLetter(long offset) {
+        return refusedDeadLetters.remove(offset);
     }
 
     synchronized @Nullable Lease lease(long offset) {

@@ -372,6 +372,22 @@ public final class PopService implements ArrivalListener, MasterService {
         }
     }
 
+    /** A client has set a group's offset. As in Apache RocketMQ, pops continue there. */
+    public void offsetCommitted(GroupQueue queue, long offset) {
+        if (master && context.state().find(queue) != null) {
+            CompletableFuture<Void> unused = context.offsets()
+                    .followCommit(queue, offset)
+                    .thenRun(() -> offsetsReset(queue.group(), queue.topic()));
+        }
+    }
+
+    /** How often an unacknowledged message was delivered again; 0 if it has no lease. */
+    public int retries(GroupQueue key, long offset) {
+        PopQueue queue = context.state().find(key);
+        Lease lease = queue == null ? null : queue.lease(offset);
+        return lease == null ? 0 : Math.max(0, lease.attempts() - 1);
+    }
+
     /** Removes the pop state of a group in a topic, or in all for null. */
     public CompletableFuture<?> forget(String group, @Nullable String topic) {
         PopChange.Forget change = new PopChange.Forget(group, topic == null ? "" : topic);

@@ -1,8 +1,11 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.StateComponent;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,20 +90,31 @@ final class PopState {
         return !keys.isEmpty();
     }
 
-    byte[] encode() {
-        Encoder out = new Encoder().number(FORMAT);
-        queues.forEach((key, byId) -> byId.forEach((queueId, queue) -> queue.write(out.queue(key.queue(queueId)))));
-        return out.toBytes();
+    /** Copies the leases now. The names, which can be much larger, are encoded while the snapshot is written. */
+    StateComponent.Snapshot snapshot() {
+        List<Map.Entry<GroupQueue, byte[]>> captured = new ArrayList<>();
+        queues.forEach((key, byId) -> byId.forEach((queueId, queue) -> {
+            Encoder leases = new Encoder();
+            queue.write(leases);
+            captured.add(Map.entry(key.queue(queueId), leases.toBytes()));
+        }));
+        return StateComponent.Snapshot.streamed(out -> {
+            out.write(new Encoder().number(FORMAT).toBytes());
+            for (Map.Entry<GroupQueue, byte[]> queue : captured) {
+                out.write(new Encoder().queue(queue.getKey()).toBytes());
+                out.write(queue.getValue());
+            }
+        });
     }
 
-    /** Replaces all state with what {@link #encode} returned, or with nothing. */
-    void restore(byte @Nullable [] snapshot) throws IOException {
+    /** Replaces all state with a {@link #snapshot}, or with nothing. */
+    void restore(@Nullable InputStream snapshot) throws IOException {
         remove(key -> true);
         if (snapshot == null) {
             return;
         }
         try {
-            Decoder in = new Decoder(ByteBuffer.wrap(snapshot));
+            Decoder in = new Decoder(snapshot);
             if (in.number() != FORMAT) {
                 throw new IOException("the pop snapshot has an unknown format; use the version that wrote it");
             }
@@ -109,11 +123,15 @@ final class PopState {
             }
         } catch (BufferUnderflowException truncated) {
             throw new IOException("the pop snapshot is truncated", truncated);
+        } catch (UncheckedIOException failure) {
+            throw failure.getCause();
         }
     }
 
     private void put(GroupQueue key, PopQueue queue) {
-        PopQueue old = queues.computeIfAbsent(key.groupTopic(), same -> new ConcurrentHashMap<>())
+        GroupTopic sharedNames =
+                new GroupTopic(key.group().intern(), key.topic().intern());
+        PopQueue old = queues.computeIfAbsent(sharedNames, same -> new ConcurrentHashMap<>())
                 .put(key.queueId(), queue);
         leaseCount.addAndGet((long) queue.leaseCount() - (old == null ? 0 : old.leaseCount()));
         queueCount.addAndGet(old == null ? 1 : 0);

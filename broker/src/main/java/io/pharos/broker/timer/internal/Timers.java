@@ -129,7 +129,8 @@ public final class Timers {
             String key = record == null ? "" : TimedMessages.property(record, MessageProperties.UNIQUE_KEY);
             return record != null
                     && (name.equals(key) || name.equals(topic + "+" + key))
-                    && TimedMessages.property(record, MessageProperties.REAL_TOPIC).equals(topic);
+                    && TimedMessages.property(record, MessageProperties.REAL_TOPIC)
+                            .equals(topic);
         };
         return state.applied().thenComposeAsync(done -> cancel(isNamed, dueMillis), lookups);
     }

@@ -68,7 +68,10 @@ public final class DiscardedTransactions implements StateComponent {
 
     /** The state record that rolls a discarded transaction back. */
     static byte[] rollback(long queueOffset) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) FORMAT).putLong(queueOffset).array();
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put((byte) FORMAT)
+                .putLong(queueOffset)
+                .array();
     }
 
     @Override

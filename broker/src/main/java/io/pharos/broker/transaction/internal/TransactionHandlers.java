@@ -61,13 +61,13 @@ public final class TransactionHandlers {
                 return null;
             }
             return (id, half) -> connection.notify(new CheckTransactionState(
-                        topic,
-                        brokerName,
-                        half.queueOffset(),
-                        half.physicalOffset(),
-                        id,
-                        MessageId.text(half.storeHost(), half.physicalOffset()),
-                        half.bytes()));
+                    topic,
+                    brokerName,
+                    half.queueOffset(),
+                    half.physicalOffset(),
+                    id,
+                    MessageId.text(half.storeHost(), half.physicalOffset()),
+                    half.bytes()));
         };
     }
 

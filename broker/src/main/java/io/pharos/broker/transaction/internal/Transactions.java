@@ -78,10 +78,16 @@ public final class Transactions {
             Listener listener,
             Clock clock) {}
 
-    public Transactions(TransactionTable table, DiscardedTransactions discarded, Parking parking, StateWriter state, Context context) {
+    public Transactions(
+            TransactionTable table,
+            DiscardedTransactions discarded,
+            Parking parking,
+            StateWriter state,
+            Context context) {
         this.table = table;
         this.discarded = discarded;
-        this.postponed = new LinkedBlockingQueue<>(Math.max(1, context.settings.get().maxOpen()));
+        this.postponed =
+                new LinkedBlockingQueue<>(Math.max(1, context.settings.get().maxOpen()));
         this.parking = parking;
         this.store = parking.store();
         this.state = state;
@@ -186,7 +192,9 @@ public final class Transactions {
         try {
             return CompletableFuture.supplyAsync(lookUp, context.lookups).thenCompose(Function.identity());
         } catch (RejectedExecutionException busy) {
-            boolean kept = postponed.offer(lookUp::get);
+            boolean kept = postponed.offer(() -> {
+                CompletionStage<?> unused = lookUp.get();
+            });
             throw kept ? notStoredYet("the broker is busy") : busy;
         }
     }
@@ -273,8 +281,8 @@ public final class Transactions {
             OpenTransaction open, OpenTransaction.Claim discard, Decision decision) {
         Half half = open.half;
         return discard.stored()
-                .handle((done, failure) -> state.applied())
-                .thenCompose(Function.identity())
+                .exceptionally(failure -> null)
+                .thenCompose(done -> state.applied())
                 .thenCompose(applied -> {
                     if (table.find(half.physicalOffset(), null) == null) {
                         return decideLate(
@@ -441,7 +449,8 @@ public final class Transactions {
         }
         Message half = HalfMessages.half(message, "");
         try {
-            return open(original < 0 ? half : HalfMessages.reopened(half, original), true).handle(StoreAnswers::outcome);
+            return open(original < 0 ? half : HalfMessages.reopened(half, original), true)
+                    .handle(StoreAnswers::outcome);
         } catch (StoreRefused refused) {
             throw StoreAnswers.of(refused);
         }

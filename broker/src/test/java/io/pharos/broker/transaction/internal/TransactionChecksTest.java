@@ -37,7 +37,8 @@ class TransactionChecksTest {
     @Test
     void aFullDiskUsesUpNoChecks() throws Exception {
         assertThat(checksSent(folder.resolve("free"), DELIVERED, 1)).containsExactly("open");
-        assertThat(checksSent(new FullDisk().wrapPath(folder).resolve("full"), DELIVERED, 0)).isEmpty();
+        assertThat(checksSent(new FullDisk().wrapPath(folder).resolve("full"), DELIVERED, 0))
+                .isEmpty();
     }
 
     @Test
