@@ -66,6 +66,15 @@ public final class Main {
      * @return the exit code
      */
     static int run(Environment environment, PrintWriter out, PrintWriter err, String... args) {
+        for (int i = 0; i < args.length; i++) {
+            // The JVM puts the replacement character where it cannot decode an argument.
+            if (args[i].indexOf('\uFFFD') >= 0) {
+                err.println(
+                        "pharos: argument " + (i + 1) + " is not valid text in this locale; set LC_ALL to a locale with"
+                                + " your terminal's encoding, such as C.UTF-8, or pass a message body on standard input");
+                return ServerRun.BAD_OPTION;
+            }
+        }
         CommandLine line = new CommandLine(new PharosCommand(environment));
         Map<String, Supplier<Object>> commands = commands();
         if (args.length > 0 && commands.containsKey(args[0]) && !args[0].equals("completion")) {

@@ -13,6 +13,12 @@ final class VersionCommand implements Callable<Integer>, CommandLine.IVersionPro
     @Spec
     private @Nullable CommandSpec spec;
 
+    @CommandLine.Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    boolean help;
+
     @Override
     public Integer call() {
         lineOf(spec).getOut().println(text());

@@ -3,6 +3,8 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -62,12 +64,31 @@ class LauncherTest {
         assertThat(options.contains("--sun-misc-unsafe-memory-access")).isEqualTo(knowsUnsafeOption);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"C", "POSIX", ""})
+    void asciiLocaleBecomesUtf8(String locale) throws Exception {
+        Process process = run(Map.of("SHOW_CHARSET", "1", "LC_ALL", locale, "LC_CTYPE", "", "LANG", ""));
+
+        assertThat(process.inputReader().readLine()).isEqualTo("started UTF-8");
+    }
+
+    @Test
+    void undecodableArgumentIsRefusedAndVersionHasHelp() {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+
+        assertThat(Main.run(out, out, "produce", "T", "Z\uFFFDrich")).isNotZero();
+        assertThat(Main.run(out, out, "version", "--help")).isZero();
+
+        assertThat(text.toString()).contains("argument 3 is not valid text", "Prints the version.");
+    }
+
     private Process run(Map<String, String> environment) throws IOException {
         Path script = Files.copy(Path.of("..", "pharos"), folder.resolve("pharos"));
         Files.createFile(
                 Files.createDirectories(folder.resolve("app/target/pharos")).resolve("built"));
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho started ${SHOW_OPTIONS:+\"$@\"}\n");
+        Files.writeString(java, "#!/bin/sh\necho started ${SHOW_CHARSET:+$(locale charmap)} ${SHOW_OPTIONS:+\"$@\"}\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         ProcessBuilder start = new ProcessBuilder("bash", script.toString(), "broker").redirectErrorStream(true);
