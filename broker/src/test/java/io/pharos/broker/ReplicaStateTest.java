@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.CloneGroupOffset;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetMaxOffset;
@@ -13,10 +14,12 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +191,24 @@ class ReplicaStateTest {
                         .isZero();
             });
         }
+    }
+
+    @Test
+    void undoIsNoSuccessWhileTheChangeIsUndecided() throws Exception {
+        startPair("1000");
+        TopicConfig topic = new TopicConfig("U", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of());
+        CreateTopic writable = new CreateTopic(topic, "TBW102", null);
+        await().until(() -> ask(first, writable).code() == 0);
+        network.stall();
+        assertThat(ask(first, new CreateTopic(topic.withPermission(4), "TBW102", null))
+                        .code())
+                .isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+
+        assertThat(ask(first, writable).code()).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+
+        network.resume(true);
+        await().until(() -> ask(first, writable).code() == 0);
+        assertThat(group.rig.send(first, "U", "a", "").code()).isZero();
     }
 
     private void timeOut(Request change) throws Exception {

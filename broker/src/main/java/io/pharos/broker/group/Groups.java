@@ -236,7 +236,9 @@ public final class Groups {
                     changes.add(new Change(before, after));
                 }
             }
-            if (!changes.isEmpty()) {
+            if (changes.isEmpty()) {
+                requireSettled();
+            } else {
                 approval.accept(changes);
                 store(
                         wanted.size() == 1 ? "group [" + wanted.get(0).name() + "]" : wanted.size() + " groups",
@@ -244,6 +246,13 @@ public final class Groups {
             }
         }
         return changes;
+    }
+
+    private void requireSettled() {
+        ChangeLog log = changeLog;
+        if (log != null) {
+            log.requireSettled();
+        }
     }
 
     private static void check(GroupConfig group) {
@@ -290,6 +299,7 @@ public final class Groups {
     public boolean setReadable(String group, String topic, boolean readable) {
         synchronized (writing) {
             if (mayRead(group, topic) == readable) {
+                requireSettled();
                 return false;
             }
             Map<String, Integer> topics = new TreeMap<>(table().forbidden().getOrDefault(group, Map.of()));

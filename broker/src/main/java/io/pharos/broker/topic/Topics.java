@@ -369,6 +369,7 @@ public final class Topics {
                 }
             }
             if (changes.isEmpty()) {
+                requireSettled();
                 return changes;
             }
             approval.accept(changes);
@@ -376,6 +377,13 @@ public final class Topics {
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         return changes;
+    }
+
+    private void requireSettled() {
+        ChangeLog log = changeLog;
+        if (log != null) {
+            log.requireSettled();
+        }
     }
 
     /** Compares with the table in force, because one request can name a topic twice. */

@@ -19,6 +19,7 @@ public final class ChangeLog {
     private final StateLog state;
     private final StateComponent component;
     private final MessageStore store;
+    private volatile CompletableFuture<Void> timedOut = CompletableFuture.completedFuture(null);
 
     ChangeLog(StateLog state, StateComponent component, MessageStore store) {
         this.state = state;
@@ -60,7 +61,22 @@ public final class ChangeLog {
         state.snapshots().writeSoon();
     }
 
-    private static RequestFailed unconfirmed(@Nullable String reason) {
+    /**
+     * For a request that seems to change nothing, although an earlier change may still undo it.
+     *
+     * @throws RequestFailed 14 while a change that has timed out is undecided
+     */
+    public void requireSettled() {
+        // After a truncation, the log ends before the awaited offset.
+        if (!timedOut.isDone() && state.appliedOffset() < end()) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "change not stored: an earlier change still waits for the replicas; send the request again");
+        }
+    }
+
+    private RequestFailed unconfirmed(@Nullable String reason) {
+        timedOut = state.applied();
         return new RequestFailed(
                 ResponseCode.SERVICE_NOT_AVAILABLE,
                 "change not confirmed; it may still take effect, on all replicas or on none: " + reason);
