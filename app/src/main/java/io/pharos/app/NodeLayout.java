@@ -59,6 +59,9 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         if (broker.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
             flags.put("grpcServerPort", optionalPort(broker.whole(BrokerKeys.GRPC_SERVER_PORT), node));
         }
+        if (broker.isSet(BrokerKeys.GRPC_ADVERTISED_PORT)) {
+            flags.put("grpcAdvertisedPort", optionalPort(broker.whole(BrokerKeys.GRPC_ADVERTISED_PORT), node));
+        }
         flags.put("storePathRootDir", store.toString());
         flags.put("storePathCommitLog", store.resolve("commitlog").toString());
         flags.put("enableControllerMode", "true");
