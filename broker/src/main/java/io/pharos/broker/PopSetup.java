@@ -43,12 +43,14 @@ final class PopSetup implements PopRules, PopProgress {
     private final BrokerThreads threads;
     private final PopService service;
     private final RequestModes modes;
+    private volatile Supplier<BrokerConfig> currentConfig;
 
     /** Registers the pop state, so it must precede the recovery of the state log. */
     PopSetup(BrokerConfig config, BrokerFiles files, Messaging messaging, BrokerThreads threads, LogLimiter noise) {
         this.files = files;
         this.messaging = messaging;
         this.threads = threads;
+        currentConfig = () -> config;
         long heap = Machine.heapBytes();
         PopService.Limits limits = new PopService.Limits(
                 heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL));
@@ -88,6 +90,7 @@ final class PopSetup implements PopRules, PopProgress {
             ClientSetup clients,
             Statistics statistics,
             ClusterClient cluster) {
+        currentConfig = config;
         new PopHandlers(service, statistics).enter(table, threads.reading());
         new AssignmentHandlers(
                         modes,
@@ -160,6 +163,11 @@ final class PopSetup implements PopRules, PopProgress {
             }
         }
         return queues;
+    }
+
+    @Override
+    public boolean readsYoungQueuesWhole() {
+        return currentConfig.get().get(BrokerKeys.INIT_POP_OFFSET_BY_CHECK_MSG_IN_MEM);
     }
 
     @Override

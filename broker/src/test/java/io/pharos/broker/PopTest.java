@@ -192,6 +192,17 @@ class PopTest {
     }
 
     @Test
+    void newGroupStartsAtTheLastMessageIfConfigured() throws Exception {
+        broker.close();
+        broker = rig.broker(directory, "initPopOffsetByCheckMsgInMem", "false");
+        send("old", "older", "last");
+
+        assertThat(pop(new PopMessage(GROUP, TOPIC, -1, 32, LONG, 0, 0, false, null, null, false, null)))
+                .extracting(Received::body)
+                .containsExactly("last");
+    }
+
+    @Test
     void committedOffsetRewindsAGroupThatPops() throws Exception {
         send("a", "b", "c");
         for (Received message : pop(request(LONG, 0))) {

@@ -60,7 +60,7 @@ public final class BrokerKeys {
             1,
             100,
             Use.START,
-            "Copies that a SYNC_MASTER waits for, its own included. If not set, it waits for one slave while one is connected.");
+            "Copies that a SYNC_MASTER waits for, its own included. An explicit 1 waits for no slave; unset, it waits for one while one is connected.");
     public static final ConfigKey<String> REGION_ID =
             text("regionId", "DefaultRegion", Use.LIVE, "Region shown in message traces.");
 
@@ -107,7 +107,7 @@ public final class BrokerKeys {
             100,
             HOUR_MILLIS,
             Use.LIVE,
-            "Milliseconds between flushes of consumer offsets.");
+            "Milliseconds between snapshots of consumer offsets and all other broker state.");
     public static final ConfigKey<Long> CHANNEL_EXPIRED_TIMEOUT = number(
             "channelExpiredTimeout",
             120_000,
@@ -358,6 +358,11 @@ public final class BrokerKeys {
             QUEUES,
             Use.LIVE,
             "How many other consumers' queues a pop consumer reads too; 0 or less for all.");
+    public static final ConfigKey<Boolean> INIT_POP_OFFSET_BY_CHECK_MSG_IN_MEM = flag(
+            "initPopOffsetByCheckMsgInMem",
+            true,
+            Use.LIVE,
+            "A new pop group that asks for the end starts at the first message if that is still in memory.");
     public static final ConfigKey<Boolean> SERVER_LOAD_BALANCER_ENABLE = flag(
             "serverLoadBalancerEnable",
             true,

@@ -116,7 +116,7 @@ final class OriginalKeys {
                     popCkStayBufferTime=10000 popCkStayBufferTimeOut=3000 popCkMaxBufferSize=200000
                     popCkOffsetMaxQueueSize=20000 enablePopBatchAck=false popLongPollingForceNotifyInterval=800
                     enableNotifyBeforePopCalculateLag=true enableNotifyAfterPopOrderLockRelease=true
-                    initPopOffsetByCheckMsgInMem=true retrieveMessageFromPopRetryTopicV1=true enableRetryTopicV2=false
+                    retrieveMessageFromPopRetryTopicV1=true enableRetryTopicV2=false
                     popFromRetryProbability=20 popFromRetryProbabilityForPriority=0 priorityOrderAsc=true
                     popConsumerFSServiceInit=true popConsumerKVServiceLog=false popConsumerKVServiceInit=false
                     popConsumerKVServiceEnable=false popReviveMaxReturnSizePerRead=16384 popReviveConcurrency=32

@@ -96,6 +96,7 @@ class BrokerConfigTest {
                         haMaxGapNotInSync=268435456
                         haMaxTimeSlaveNotCatchup=1500
                         inSyncReplicas=1
+                        initPopOffsetByCheckMsgInMem=true
                         leaveRelaySeconds=35
                         listenPort=10911
                         litePullMessageEnable=true

@@ -25,14 +25,16 @@ final class PopOffsets {
     private final PopLog log;
     private final Offsets offsets;
     private final MessageStore store;
+    private final PopRules rules;
     private final int maxQueues;
     private final LogLimiter noise;
 
-    PopOffsets(PopState state, PopLog log, Offsets offsets, MessageStore store, int maxQueues, LogLimiter noise) {
+    PopOffsets(PopState state, PopLog log, Offsets offsets, MessageStore store, PopRules rules, int maxQueues, LogLimiter noise) {
         this.state = state;
         this.log = log;
         this.offsets = offsets;
         this.store = store;
+        this.rules = rules;
         this.maxQueues = maxQueues;
         this.noise = noise;
     }
@@ -89,7 +91,7 @@ final class PopOffsets {
     private long initial(GroupQueue queue, boolean skipOld) throws IOException {
         String topic = queue.topic();
         long min = store.minOffset(topic, queue.queueId());
-        boolean young = min == 0 && store.isInMemory(topic, queue.queueId(), 0);
+        boolean young = rules.readsYoungQueuesWhole() && min == 0 && store.isInMemory(topic, queue.queueId(), 0);
         return !skipOld || young || topic.startsWith(Names.RETRY)
                 ? min
                 : Math.max(min, store.maxOffset(topic, queue.queueId()) - 1);

@@ -13,6 +13,11 @@ public interface PopRules {
      */
     List<GroupQueue> queues(String group, String topic, int queueId);
 
+    /** Whether a new group that asks for the end starts at offset 0 of a queue that is still all in memory. */
+    default boolean readsYoungQueuesWhole() {
+        return true;
+    }
+
     /** How often a message is delivered again before it becomes a dead letter. */
     int maxRetries(String group);
 

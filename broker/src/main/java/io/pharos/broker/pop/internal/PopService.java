@@ -80,7 +80,7 @@ public final class PopService implements ArrivalListener, MasterService {
     public PopService(MessageStore store, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
         PopState state = new PopState();
         PopLog log = new PopLog(state, writer);
-        PopOffsets popOffsets = new PopOffsets(state, log, offsets, store, setup.limits.queues, setup.noise);
+        PopOffsets popOffsets = new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, setup.noise);
         context = new PopContext(state, log, popOffsets, store, rules, setup);
         quota = new PollQuota(setup.limits.polls);
     }
