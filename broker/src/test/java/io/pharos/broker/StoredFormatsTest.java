@@ -50,8 +50,8 @@ class StoredFormatsTest {
     @ValueSource(strings = {"stopped", "killed"})
     void replicatedGroupResumesWithAllItsState(String ending, @TempDir Path directory) throws Exception {
         unzip("/formats/e28083e-" + ending + ".zip", directory);
-        Duration toWritten = Duration.ofMillis(
-                Long.parseLong(Files.readString(directory.resolve("written-millis"))) - Clock.system().wallMillis());
+        Duration toWritten = Duration.ofMillis(Long.parseLong(Files.readString(directory.resolve("written-millis")))
+                - Clock.system().wallMillis());
         try (GroupRig started = new GroupRig(directory, true)) {
             group = started;
             group.setClockAhead(toWritten.plusSeconds(1));
@@ -64,7 +64,8 @@ class StoredFormatsTest {
 
             assertThat(group.info(first)).containsEntry("pharosReplicaId", "1");
             assertThat(group.info(second)).containsEntry("pharosReplicaId", "2");
-            assertThat(Long.parseLong(group.info(master).get("pharosMasterEpoch"))).isGreaterThanOrEqualTo(2);
+            assertThat(Long.parseLong(group.info(master).get("pharosMasterEpoch")))
+                    .isGreaterThanOrEqualTo(2);
             for (Broker replica : List.of(first, second)) {
                 checkStoredState(replica);
             }
@@ -94,12 +95,17 @@ class StoredFormatsTest {
                     .containsEntry("pharosOpenTransactions", "2");
             for (String round : ROUNDS) {
                 assertThat(group.offset(replica, "workers" + round)).isEqualTo(2);
-                assertThat(UTF_8.decode(ok(replica, new GetTopicConfig("Jobs" + round, null)).body()).toString())
+                assertThat(UTF_8.decode(ok(replica, new GetTopicConfig("Jobs" + round, null))
+                                        .body())
+                                .toString())
                         .contains("\"writeQueueNums\":3");
-                assertThat(GroupConfig.decode(ok(replica, new GetGroupConfig("workers" + round)).body()).retryMaxTimes())
+                assertThat(GroupConfig.decode(ok(replica, new GetGroupConfig("workers" + round))
+                                        .body())
+                                .retryMaxTimes())
                         .isEqualTo(7);
             }
-            assertThat(GetAllRequestModes.decodeTable(ok(replica, new GetAllRequestModes()).body()))
+            assertThat(GetAllRequestModes.decodeTable(
+                            ok(replica, new GetAllRequestModes()).body()))
                     .containsExactlyInAnyOrder(
                             new SetRequestMode("Jobs1", "workers1", true, 2),
                             new SetRequestMode("Jobs2", "workers2", true, 2));
@@ -107,7 +113,8 @@ class StoredFormatsTest {
     }
 
     private void checkTransactions() throws Exception {
-        assertThat(ListTransactions.decodePage(ok(master, new ListTransactions("T", "producers", 0)).body()))
+        assertThat(ListTransactions.decodePage(
+                        ok(master, new ListTransactions("T", "producers", 0)).body()))
                 .extracting(ListTransactions.Transaction::id)
                 .containsExactly("open1", "open2");
         for (String round : ROUNDS) {

@@ -13,13 +13,18 @@ public final class NearestName {
 
     /** The known name with the fewest edits, if they are at most a third of its letters, rounded up. Case does not count. */
     public static Optional<String> of(String unknown, Collection<String> known) {
+        return of(unknown, known, MAX_CHARS);
+    }
+
+    /** As {@link #of(String, Collection)}, for long names that share prefixes and so need a bound on the edits. */
+    public static Optional<String> of(String unknown, Collection<String> known, int maxEdits) {
         if (unknown.length() > MAX_CHARS) {
             return Optional.empty();
         }
         String wanted = unknown.toLowerCase(Locale.ROOT);
         return known.stream()
                 .map(name -> new Candidate(name, edits(wanted, name.toLowerCase(Locale.ROOT))))
-                .filter(candidate -> candidate.edits <= (candidate.name.length() + 2) / 3)
+                .filter(candidate -> candidate.edits <= Math.min(maxEdits, (candidate.name.length() + 2) / 3))
                 .min(Comparator.comparingInt(Candidate::edits).thenComparing(Candidate::name))
                 .map(Candidate::name);
     }

@@ -39,7 +39,11 @@ record Voters(String group, String self, SortedMap<String, String> addresses, in
         String self = config.get(ControllerKeys.SELF_ID);
         if (!addresses.containsKey(self)) {
             throw new IllegalArgumentException("enableControllerInNamesrv=true needs controllerDLegerPeers, and one of"
-                    + " its ids " + addresses.keySet() + " as controllerDLegerSelfId");
+                    + " its ids " + addresses.keySet() + " as controllerDLegerSelfId"
+                    + (addresses.isEmpty()
+                            ? ". jRaft is not supported: list the addresses of jRaftControllerRPCAddr in"
+                                    + " controllerDLegerPeers instead, as n0-host:port;n1-host:port"
+                            : ""));
         }
         return new Voters(config.get(ControllerKeys.GROUP), self, addresses, offset);
     }

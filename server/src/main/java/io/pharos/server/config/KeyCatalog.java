@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** All keys that one kind of server knows, by name. Immutable. */
 public final class KeyCatalog {
+    private static final int MAX_TYPOS = 3;
+
     private final String server;
     private final Map<String, ConfigKey<?>> byName;
 
@@ -55,9 +57,15 @@ public final class KeyCatalog {
     /** Says that a name is unknown, and which one was probably meant. */
     String unknown(String name, String where) {
         return "unknown key [" + Quoted.bounded(name) + "]" + where
-                + NearestName.of(name, byName.keySet())
-                        .map(nearest -> ", did you mean " + nearest + "?")
+                + NearestName.of(name, byName.keySet(), MAX_TYPOS)
+                        .map(nearest -> ", did you mean " + nearest + "?" + unitOf(nearest))
                         .orElse("");
+    }
+
+    /** A time that was written for a misspelt key is often in seconds. */
+    private String unitOf(String name) {
+        ConfigKey<?> key = byName.get(name);
+        return key != null && key.sentence().startsWith("Milliseconds") ? " Its unit is milliseconds." : "";
     }
 
     private static void addConstants(Class<?> declaring, Map<String, ConfigKey<?>> byName) {

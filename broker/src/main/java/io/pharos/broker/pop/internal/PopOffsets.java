@@ -29,7 +29,14 @@ final class PopOffsets {
     private final int maxQueues;
     private final LogLimiter noise;
 
-    PopOffsets(PopState state, PopLog log, Offsets offsets, MessageStore store, PopRules rules, int maxQueues, LogLimiter noise) {
+    PopOffsets(
+            PopState state,
+            PopLog log,
+            Offsets offsets,
+            MessageStore store,
+            PopRules rules,
+            int maxQueues,
+            LogLimiter noise) {
         this.state = state;
         this.log = log;
         this.offsets = offsets;
