@@ -15,7 +15,7 @@ services:
       - "127.0.0.1:10911:10911"
     volumes:
       - data:/var/lib/pharos
-    stop_grace_period: 60s
+    stop_grace_period: 90s
     restart: unless-stopped
 volumes:
   data:
