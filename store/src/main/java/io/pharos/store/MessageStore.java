@@ -10,7 +10,6 @@ import io.pharos.store.internal.file.StoreDirectory;
 import io.pharos.store.internal.index.IndexHeader;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.RecordEncoder;
-import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.ConsumeQueue;
 import io.pharos.store.internal.queue.Entries;
 import io.pharos.store.internal.queue.Queues;
@@ -50,7 +49,6 @@ public final class MessageStore implements AutoCloseable {
     private static final Duration WHOLE_CHECKPOINT = Duration.ofSeconds(10);
 
     private static final Duration OVERDUE_PERIOD = Duration.ofMillis(250);
-    private static final int AHEAD_QUARTER = 4;
 
     private volatile StoreSettings settings;
     private Scheduler.@Nullable Cancellation periodicFlush;
@@ -94,7 +92,8 @@ public final class MessageStore implements AutoCloseable {
         indexing = new EventLoop("store-index");
         deletion = new TopicDeletion(queues, writer, this::checkpoint);
         Truncation truncation = new Truncation(opened, writer, flusher, checkpoints, indexing);
-        replica = new StoreReplica(opened, writer, flusher, retention, truncation, folder.crashed());
+        replica = new StoreReplica(
+                opened, writer, flusher, retention, truncation, reader.corruptRecords(), settings, folder.crashed());
     }
 
     /** As the other, with the original's {@link RetentionSettings}. */
@@ -147,6 +146,7 @@ public final class MessageStore implements AutoCloseable {
         MessageStore store = load(settings, retention, limits, memoryBytes, clock, arrivals, DiskSpace.system());
         store.replica.fence("the broker has no role yet; send to another broker");
         store.replica.policy(AckPolicy.CONFIRMED, settings.syncTimeout());
+        store.reader.corruptRecords().expectRepairs();
         try {
             store.replica.keepCorruptionIn(settings.root().resolve("corrupt-from"));
             store.writer
@@ -209,7 +209,7 @@ public final class MessageStore implements AutoCloseable {
         }
         // First, because a checkpoint takes its time, and the writer would have to create the segment.
         indexing.every(
-                WRITE_PERIOD, new RepeatedWork("next segment not created; tried again until it is", this::growAhead));
+                WRITE_PERIOD, new RepeatedWork("next segment not created; tried again until it is", log::growAhead));
         indexing.every(
                 WRITE_PERIOD,
                 new RepeatedWork(
@@ -387,10 +387,7 @@ public final class MessageStore implements AutoCloseable {
      * @throws java.io.UncheckedIOException when the disk does not answer
      */
     public Optional<MessageRecord> recordAt(long physicalOffset) {
-        return reader.withRecord(
-                physicalOffset,
-                record -> record.bodyIsIntact() ? Optional.of(record.copy()) : Optional.empty(),
-                Optional.empty());
+        return reader.copyOf(physicalOffset);
     }
 
     /**
@@ -542,14 +539,6 @@ public final class MessageStore implements AutoCloseable {
     /** As {@link #checkpoint()}, with as much of the queues as there is time for. */
     boolean checkpoint(BooleanSupplier hasTime) {
         return checkpoints.tryToMake(hasTime, hasTime);
-    }
-
-    private void growAhead() throws IOException {
-        long end = log.end();
-        Segment segment = log.segmentOf(end);
-        if (segment != null && segment.end() - end < segment.size() / AHEAD_QUARTER) {
-            log.addSegment(segment.end());
-        }
     }
 
     /** Stores nothing more, brings everything to the disk and lets go of the folder. Safe to call again. */

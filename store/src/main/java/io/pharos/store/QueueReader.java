@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class QueueReader {
     private volatile ReadLimits limits;
     private volatile long memoryBytes;
     private final DamagedMessages damaged = new DamagedMessages();
+    private final CorruptRecords corrupt;
 
     /** Where the log ended at the start: what was written since is in memory until it is pushed out. */
     private final long endAtStart;
@@ -38,6 +40,7 @@ final class QueueReader {
      * @param memoryBytes what lies no further than this from the log's end is likely in memory
      */
     QueueReader(CommitLog log, Queues queues, ReadLimits limits, long memoryBytes) {
+        corrupt = new CorruptRecords(log);
         this.log = log;
         this.queues = queues;
         this.limits = limits;
@@ -48,6 +51,10 @@ final class QueueReader {
     void configure(ReadLimits nextLimits, long nextMemoryBytes) {
         limits = nextLimits;
         memoryBytes = nextMemoryBytes;
+    }
+
+    CorruptRecords corruptRecords() {
+        return corrupt;
     }
 
     /** Messages that were asked for and are damaged. */
@@ -198,6 +205,7 @@ final class QueueReader {
                     added = true;
                 }
             } else {
+                corrupt.report(physical);
                 damaged.met(queue, entries.offset(i), physical);
             }
         } finally {
@@ -258,6 +266,24 @@ final class QueueReader {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** A copy of an intact record. Fails as {@link #withRecord}, and while a corrupt one waits for its repair. */
+    Optional<MessageRecord> copyOf(long physical) {
+        return withRecord(
+                physical,
+                record -> {
+                    if (record.bodyIsIntact()) {
+                        return Optional.of(record.copy());
+                    }
+                    try {
+                        corrupt.report(physical);
+                    } catch (IOException failure) {
+                        throw new UncheckedIOException(failure);
+                    }
+                    return Optional.empty();
+                },
+                Optional.empty());
     }
 
     private <T> T look(long physical, Function<MessageRecord, T> look, T otherwise) throws IOException {

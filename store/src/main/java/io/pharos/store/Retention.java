@@ -71,7 +71,16 @@ final class Retention {
     /** Of the first segment, once there is one behind it: a disk may take seconds to say that it cannot read. */
     private @Nullable Age age;
 
-    private DiskSpace.@Nullable Use use;
+    private final DisplacedSegments displaced;
+
+    private volatile DiskSpace.@Nullable Use use;
+
+    /** Store time of the log's first record, if the log starts after offset 0; otherwise negative. */
+    private volatile long firstMillis = -1;
+
+    /** The log start that {@link #firstMillis} was read for. */
+    private long firstMillisAt;
+
     private boolean full;
 
     /** Whether it was said that messages stay because no checkpoint is behind them. */
@@ -90,7 +99,9 @@ final class Retention {
             StoreLoader.Opened opened,
             LogWriter writer,
             DiskSpace disk,
-            Clock clock) {
+            Clock clock)
+            throws IOException {
+        displaced = new DisplacedSegments(store.commitLog());
         this.store = store;
         this.settings = settings;
         this.log = opened.log();
@@ -142,9 +153,44 @@ final class Retention {
         return percent;
     }
 
+    private long expiredBeforeMillis() {
+        return clock.wallMillis() - settings.keep().toMillis();
+    }
+
+    /** Whether records before the log's start may be unexpired. Thread-safe. */
+    boolean lacksUnexpired() {
+        return log.start() > 0 && firstMillis > expiredBeforeMillis();
+    }
+
+    /** Whether the log's newest record has expired. Thread-safe. */
+    boolean isExpired() {
+        return writer.mark().storeMillis() <= expiredBeforeMillis();
+    }
+
+    /** Thread-safe. */
+    boolean hasCapacityFor(long bytes) {
+        DiskSpace.Use now = use;
+        return now != null && now.percentWithout(-bytes) <= settings.cleanPercent();
+    }
+
+    /** Empties the log. Its segments are kept until they expire or the disk needs their space. */
+    void displaceLog() throws IOException {
+        displaced.takeFrom(log, clock.wallMillis());
+    }
+
+    private void readFirstMillis() throws IOException {
+        Segment[] segments = log.segments();
+        long start = log.start();
+        if (start != firstMillisAt && segments.length > 0 && log.end() > start) {
+            firstMillis = storeMillis(segments[0]);
+            firstMillisAt = start;
+        }
+    }
+
     /** Looks how full the disks are, and refuses what would not fit. */
     void look() {
         try {
+            readFirstMillis();
             DiskSpace.Use ofLog = disk.of(store.commitLog());
             use = ofLog;
             percent = Math.max(ofLog.percent(), disk.of(store.root()).percent());
@@ -186,7 +232,9 @@ final class Retention {
      */
     void step(Checkpoints checkpoints) {
         try {
+            deleteDisplaced();
             takeFirst(checkpoints);
+            readFirstMillis();
             failing = false;
         } catch (IOException failure) {
             // No other goes before it: the log's folder would have a gap.
@@ -202,6 +250,13 @@ final class Retention {
             }
         } catch (IOException failure) {
             LOG.error("a queue keeps entries of messages that are gone, until more of them go", failure);
+        }
+    }
+
+    private void deleteDisplaced() {
+        if (remains.isEmpty()) {
+            boolean needsSpace = settings.force() && percent > settings.forcePercent();
+            displaced.deleteFirst(needsSpace ? Long.MAX_VALUE : expiredBeforeMillis(), remains);
         }
     }
 
@@ -233,8 +288,7 @@ final class Retention {
             requested = false;
             return null;
         }
-        boolean expired =
-                youngestMillis(segments) <= clock.wallMillis() - settings.keep().toMillis();
+        boolean expired = youngestMillis(segments) <= expiredBeforeMillis();
         boolean due = requested
                 || percent > settings.cleanPercent()
                 || settings.deleteHours().contains(hour());
@@ -294,6 +348,7 @@ final class Retention {
         return settings.force()
                 && now != null
                 && leaving.isEmpty()
+                && displaced.isEmpty()
                 && remains.refused() < MOST_REFUSED
                 && now.percent() > settings.forcePercent()
                 && now.percentWithout((long) segments.length * log.segmentBytes()) <= settings.forcePercent();

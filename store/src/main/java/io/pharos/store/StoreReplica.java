@@ -9,6 +9,7 @@ import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.ConsumeQueue;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.recovery.Fillers;
 import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.LogBase;
@@ -33,6 +34,8 @@ final class StoreReplica implements ReplicaLog {
     private final LogFlusher flusher;
     private final Retention retention;
     private final Truncation truncation;
+    private final CorruptRecords corrupt;
+    private final Fillers fillers;
     private final boolean crashed;
     private volatile long firstCorrupt;
     private @Nullable Path corruptionFile;
@@ -43,7 +46,11 @@ final class StoreReplica implements ReplicaLog {
             LogFlusher flusher,
             Retention retention,
             Truncation truncation,
+            CorruptRecords corrupt,
+            StoreSettings settings,
             boolean crashed) {
+        fillers = new Fillers(settings.root().resolve("damaged"), settings.delays());
+        this.corrupt = corrupt;
         log = opened.log();
         queues = opened.queues();
         firstCorrupt = opened.firstCorrupt();
@@ -208,6 +215,7 @@ final class StoreReplica implements ReplicaLog {
     @Override
     public void truncate(long offset) throws IOException {
         truncation.truncate(offset);
+        corrupt.forgetFrom(offset);
         if (offset <= firstCorrupt) {
             acceptCorruption();
         }
@@ -236,5 +244,52 @@ final class StoreReplica implements ReplicaLog {
     @Override
     public void pin(LongSupplier offset) {
         retention.pin(offset);
+    }
+
+    @Override
+    public boolean lacksUnexpired() {
+        return retention.lacksUnexpired();
+    }
+
+    @Override
+    public boolean isExpired() {
+        return retention.isExpired();
+    }
+
+    @Override
+    public boolean hasCapacityFor(long bytes) {
+        return retention.hasCapacityFor(bytes);
+    }
+
+    @Override
+    public void clear() throws IOException {
+        truncation.clear(retention::displaceLog);
+        corrupt.forgetFrom(0);
+        acceptCorruption();
+    }
+
+    @Override
+    public long corruptRecord() {
+        return corrupt.first();
+    }
+
+    @Override
+    public boolean findCorruption(long from, long to) throws IOException {
+        return from < stored() && corrupt.find(from, Math.min(to, stored()));
+    }
+
+    @Override
+    public ByteBuffer copyRecord(long offset) throws IOException {
+        return offset < stored() ? corrupt.copy(offset) : ByteBuffer.allocate(0);
+    }
+
+    @Override
+    public void repair(long offset, ByteBuffer record) throws IOException {
+        corrupt.repair(offset, record);
+    }
+
+    @Override
+    public void discard(long offset) throws IOException {
+        corrupt.discard(offset, fillers, writer.mark().storeMillis());
     }
 }

@@ -91,12 +91,7 @@ final class Truncation {
 
     /** The log goes last: after a crash, recovery rebuilds from it whatever was removed before. */
     private void erase(long offset, Set<ConsumeQueue> affected) throws IOException {
-        writer.tracker()
-                .failAfter(
-                        offset,
-                        new StoreRefused(
-                                StoreRefused.Reason.UNAVAILABLE,
-                                "the master changed before the message was confirmed; send it again"));
+        writer.tracker().failAfter(offset, masterChanged());
         writer.tracker().reset(offset);
         checkpoints.rewind(offset);
         opened.keys().truncate(offset);
@@ -112,6 +107,31 @@ final class Truncation {
         reset(offset);
     }
 
+    /** The log goes last: after a crash, recovery rebuilds the queues from what is left of it. */
+    void clear(RepeatedWork.Work removeLog) throws IOException {
+        flusher.flushAll();
+        exclusively(() -> {
+            writer.tracker().failAfter(0, masterChanged());
+            checkpoints.rewind(0);
+            queues.deleteAll();
+            checkpoints.writeManifest();
+            try {
+                removeLog.run();
+                opened.keys().truncate(0);
+            } catch (IOException failure) {
+                // The log has records that the queues lack.
+                writer.failed(failure);
+                throw failure;
+            }
+            reset(0);
+        });
+    }
+
+    private static StoreRefused masterChanged() {
+        return new StoreRefused(
+                StoreRefused.Reason.UNAVAILABLE, "the master changed before the message was confirmed; send it again");
+    }
+
     void startAt(LogBase base) throws IOException {
         exclusively(() -> {
             if (log.end() != log.start()) {
@@ -121,9 +141,12 @@ final class Truncation {
                 throw new IOException("the master's log starts at " + base.start() + ", inside a segment of "
                         + log.segmentBytes() + " bytes; give master and slave the same mappedFileSizeCommitLog");
             }
-            checkpoints.rewind(base.start());
+            checkpoints.rewind(Math.min(log.start(), base.start()));
+            // A log that was lost leaves the ends of its queues behind.
+            queues.deleteAll();
+            checkpoints.writeManifest();
             log.startAt(base.start());
-            opened.keys().truncate(base.start());
+            opened.keys().truncate(0);
             reset(base.start());
             for (var topic : base.emptyQueues().entrySet()) {
                 if (RawBatch.isDirectoryName(topic.getKey())) {

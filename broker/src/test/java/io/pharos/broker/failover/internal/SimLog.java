@@ -5,6 +5,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.LogBase;
 import io.pharos.store.internal.replica.ReplicaLog;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ final class SimLog implements ReplicaLog {
     static final int RECORD = Long.BYTES;
     static final long CORRUPT = 0;
 
+    /** In place of a record before the log's start. */
+    static final long DELETED = Long.MIN_VALUE;
+
     private final Disk disk;
     private final boolean syncFlush;
     private final Scheduler scheduler;
@@ -26,16 +30,32 @@ final class SimLog implements ReplicaLog {
     private long confirmed;
     private long replicated;
     boolean fenced = true;
+    boolean reportsHead = true;
 
     /** What survives a restart. */
     static final class Disk {
         final List<Long> records = new ArrayList<>();
+        int first;
         int flushed;
         long firstCorrupt = -1;
 
         void keep(int count) {
             records.subList(count, records.size()).clear();
             flushed = Math.min(flushed, count);
+            first = Math.min(first, count);
+        }
+
+        /** Drops the records before an index, which may be after the last one. */
+        void startAt(int index) {
+            for (int i = first; i < index; i++) {
+                if (i < records.size()) {
+                    records.set(i, DELETED);
+                } else {
+                    records.add(DELETED);
+                }
+            }
+            first = index;
+            flushed = Math.max(flushed, index);
         }
     }
 
@@ -44,9 +64,12 @@ final class SimLog implements ReplicaLog {
         final List<Long> confirmed = new ArrayList<>();
         String violation;
 
+        /** The records before this index have expired. */
+        int expired;
+
         /** A record that was corrupt before anybody confirmed it is a hole, which another replica may still have. */
         boolean matches(int index, long id) {
-            return confirmed.get(index) == id || confirmed.get(index) == CORRUPT;
+            return index < expired || confirmed.get(index) == id || confirmed.get(index) == CORRUPT;
         }
 
         void confirm(int index, long id) {
@@ -64,6 +87,7 @@ final class SimLog implements ReplicaLog {
         this.scheduler = scheduler;
         this.checker = checker;
         disk.flushed = disk.records.size();
+        confirmed = start();
     }
 
     void add(long id) {
@@ -84,7 +108,7 @@ final class SimLog implements ReplicaLog {
 
     @Override
     public long start() {
-        return 0;
+        return (long) disk.first * RECORD;
     }
 
     @Override
@@ -130,7 +154,10 @@ final class SimLog implements ReplicaLog {
     }
 
     @Override
-    public void read(long offset, ByteBuffer into) {
+    public void read(long offset, ByteBuffer into) throws IOException {
+        if (offset < start()) {
+            throw new IOException("deleted");
+        }
         for (long at = offset; at < stored() && into.remaining() >= RECORD && at < offset + 16 * RECORD; at += RECORD) {
             into.putLong(disk.records.get((int) (at / RECORD)));
         }
@@ -199,6 +226,56 @@ final class SimLog implements ReplicaLog {
 
     @Override
     public void startAt(LogBase base) {
+        clear();
+        disk.startAt((int) (base.start() / RECORD));
+        confirmed = start();
+    }
+
+    @Override
+    public void clear() {
+        disk.keep(0);
+        disk.firstCorrupt = -1;
+        confirmed = 0;
+        replicated = 0;
+    }
+
+    @Override
+    public boolean lacksUnexpired() {
+        return reportsHead && disk.first > checker.expired && end() > start();
+    }
+
+    @Override
+    public boolean isExpired() {
+        return disk.records.size() <= checker.expired;
+    }
+
+    @Override
+    public boolean hasCapacityFor(long bytes) {
+        return true;
+    }
+
+    @Override
+    public long corruptRecord() {
+        return -1;
+    }
+
+    @Override
+    public boolean findCorruption(long from, long to) {
+        return false;
+    }
+
+    @Override
+    public ByteBuffer copyRecord(long offset) {
+        return ByteBuffer.allocate(0);
+    }
+
+    @Override
+    public void repair(long offset, ByteBuffer record) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void discard(long offset) {
         throw new UnsupportedOperationException();
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +175,37 @@ public final class CommitLog implements AutoCloseable {
         now[now.length - 1] = added;
         segments = now;
         return added;
+    }
+
+    /** Creates the next segment once the last one is three quarters full. */
+    public synchronized void growAhead() throws IOException {
+        long at = end;
+        Segment segment = segmentOf(at);
+        if (segment != null && segment.end() - at < segment.size() / 4) {
+            addSegment(segment.end());
+        }
+    }
+
+    /**
+     * Moves all segments to another directory of the same disk, the last one first so that a crash leaves no gap. The log
+     * is empty afterwards.
+     *
+     * @param moved receives each segment, which readers may still hold
+     */
+    public synchronized void moveAll(Path target, Consumer<Segment> moved) throws IOException {
+        while (segments.length > 0) {
+            Segment last = segments[segments.length - 1];
+            last.rename(target.resolve(Segment.name(last.start())));
+            FileOps.system().syncFolder(folder);
+            segments = Arrays.copyOf(segments, segments.length - 1);
+            end = Math.min(end, last.start());
+            confirmed = Math.min(confirmed, end);
+            last.retire();
+            moved.accept(last);
+        }
+        FileOps.system().syncFolder(target);
+        end = 0;
+        confirmed = 0;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.pharos.store.internal.log;
 
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.replica.CorruptRecordException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,8 +36,10 @@ public record RawBatch(long offset, ByteBuffer bytes, List<MessageRecord> record
                 throw corrupt(offset + at);
             }
             if (blank || size > capacity - at - RecordFormat.BLANK_BYTES) {
-                throw new IOException("the record at offset " + (offset + at) + " does not fit segments of "
-                        + segmentBytes + " bytes; give master and slave the same mappedFileSizeCommitLog");
+                throw new CorruptRecordException(
+                        offset + at,
+                        "the record at offset " + (offset + at) + " does not fit segments of " + segmentBytes
+                                + " bytes; give master and slave the same mappedFileSizeCommitLog");
             }
             if (size > bytes.limit() - at) {
                 break;
@@ -66,7 +69,9 @@ public record RawBatch(long offset, ByteBuffer bytes, List<MessageRecord> record
     }
 
     private static IOException corrupt(long offset) {
-        return new IOException("the record received for offset " + offset
-                + " is corrupt and was not stored; if this repeats, check the master's disk");
+        return new CorruptRecordException(
+                offset,
+                "the record received for offset " + offset
+                        + " is corrupt and was not stored; if this repeats, check the master's disk");
     }
 }

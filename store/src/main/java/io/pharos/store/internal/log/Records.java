@@ -20,7 +20,7 @@ public final class Records {
         return record != null && isIntact(record) ? record : null;
     }
 
-    static boolean isIntact(MessageRecord record) {
+    public static boolean isIntact(MessageRecord record) {
         String topic = record.topic();
         return record.queueOffset() >= 0
                 && record.queueId() >= 0

@@ -501,6 +501,18 @@ public final class Queues {
         return true;
     }
 
+    /** Deletes all queues. Nothing may be appended meanwhile. */
+    public synchronized void deleteAll() throws IOException {
+        for (String topic : topics()) {
+            forget(topic, unopened(topic));
+        }
+        write(Long.MAX_VALUE);
+        begun.clear();
+        if (!leaving.isEmpty()) {
+            throw new IOException("consume queues in " + folder + " could not be deleted; check the disk");
+        }
+    }
+
     /**
      * Lets no topic have begun behind the log's end: a crash may have taken what the log had by then.
      *

@@ -1,14 +1,9 @@
 package io.pharos.store.internal.recovery;
 
 import io.pharos.protocol.message.DelayLevels;
-import io.pharos.protocol.message.Host;
-import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
-import io.pharos.protocol.message.SysFlag;
-import io.pharos.store.internal.file.FileWrites;
 import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Records;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.ConsumeQueue;
@@ -17,10 +12,7 @@ import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.Queues;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,14 +33,9 @@ final class Recovery {
      */
     private static final int LOOK_AHEAD = 32 * 1024 * 1024;
 
-    /** As short as any: the original cuts its log where a damaged record could not be replaced. */
-    private static final String FILLER_TOPIC = "-";
-
-    private static final int EMPTY_FILLER = RecordFormat.size(Host.V4_BYTES * 2, 0, FILLER_TOPIC.length(), 0);
-
     private final CommitLog log;
     private final Queues queues;
-    private final DelayLevels delays;
+    private final Fillers fillers;
     private final Path aside;
     private final List<String> report;
     private final boolean hasStaleRecords;
@@ -81,7 +68,7 @@ final class Recovery {
             long wholeTo) {
         this.log = log;
         this.queues = queues;
-        this.delays = delays;
+        fillers = new Fillers(aside, delays);
         this.aside = aside;
         this.report = report;
         this.hasStaleRecords = hasStaleRecords;
@@ -237,14 +224,8 @@ final class Recovery {
     /** Copies damage to a file of its own, and puts in its place a record that nobody is given. */
     private void setAside(Segment segment, CorruptRange damage, Predicate<QueueKey> wanted) throws IOException {
         firstCorrupt = firstCorrupt < 0 ? damage.from() : firstCorrupt;
-        Files.createDirectories(aside);
-        Path copy = aside.resolve(Segment.name(damage.from()));
-        int bytes = (int) (Math.min(damage.to(), segment.end()) - damage.from());
-        int index = segment.index(damage.from());
-        try (FileChannel file = FileChannel.open(copy, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            // Not by way of the heap: it may be all of a segment.
-            FileWrites.write(file, segment.map().slice(index, bytes), 0);
-        }
+        Path copy = fillers.keep(segment, damage.from(), damage.to());
+
         report.add("the log was damaged from offset " + damage.from() + " to " + damage.to() + "; these "
                 + damage.bytes() + " bytes are kept in " + copy + ", all that follows is there");
         MessageRecord damaged = CommitLog.recordAt(segment, damage.from());
@@ -258,24 +239,7 @@ final class Recovery {
                 dispatcher.skipTo(queue, damaged.queueOffset() + 1, damage.from());
             }
         }
-        if (damage.to() == segment.end()) {
-            ByteBuffer blank = ByteBuffer.allocate(RecordFormat.BLANK_BYTES);
-            segment.write(blank.putInt(0, bytes).putInt(RecordFormat.MAGIC_AT, RecordFormat.BLANK), index);
-        } else if (bytes >= EMPTY_FILLER) {
-            segment.write(filler(damage), index);
-        }
-        segment.sync();
-    }
-
-    /** A record as long as the damage, of a topic that nobody reads, at an offset that no queue has. */
-    private ByteBuffer filler(CorruptRange damage) {
-        Host nobody = Host.parse("0.0.0.0:0");
-        int bytes = (int) damage.bytes();
-        Message filler = new Message(
-                FILLER_TOPIC, 0, 0, SysFlag.ROLLBACK, 0, nobody, 0, 0, "", ByteBuffer.allocate(bytes - EMPTY_FILLER));
-        ByteBuffer record = ByteBuffer.allocate(bytes);
-        RecordEncoder.of(filler, nobody, delays).write(record, 0, Long.MAX_VALUE, damage.from(), lastStoreMillis);
-        return record;
+        fillers.fill(segment, damage.from(), damage.to(), lastStoreMillis);
     }
 
     /** Says that something was cut; its beginning may be what the disk does not have, so all that was searched is looked at. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The commit log as bytes. Thread-safe, but one thread at a time appends or truncates, and only while the log is fenced.
  * Always {@code start <= confirmed <= stored <= end}.
  */
-public interface ReplicaLog {
+public interface ReplicaLog extends RepairableLog {
     /** Offset of the first retained byte. */
     long start();
 
