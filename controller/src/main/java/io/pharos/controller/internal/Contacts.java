@@ -1,5 +1,6 @@
 package io.pharos.controller.internal;
 
+import io.pharos.protocol.internal.controller.LogState;
 import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
@@ -30,6 +31,11 @@ final class Contacts {
         final ReplicaHeartbeat heartbeat;
         final long connectionId;
         final long heardNanos;
+
+        /** When its log start last moved; null if it has not. */
+        @Nullable
+        Long startMovedNanos;
+
         final CompletableFuture<ReplicaHeartbeat.Answer> response = new CompletableFuture<>();
 
         Contact(ReplicaHeartbeat heartbeat, long connectionId, long heardNanos) {
@@ -40,6 +46,10 @@ final class Contacts {
 
         ReplicaHeartbeat.Position position() {
             return heartbeat.position();
+        }
+
+        LogState log() {
+            return heartbeat.log();
         }
 
         Health health() {
@@ -65,7 +75,12 @@ final class Contacts {
     }
 
     void put(Contact contact) {
-        byToken.put(contact.heartbeat.identity().token(), contact);
+        Contact previous = byToken.put(contact.heartbeat.identity().token(), contact);
+        if (previous != null && previous.heartbeat.identity().equals(contact.heartbeat.identity())) {
+            contact.startMovedNanos = previous.log().start() == contact.log().start()
+                    ? previous.startMovedNanos
+                    : Long.valueOf(contact.heardNanos);
+        }
         refusing.remove(contact.heartbeat.identity().incarnation());
     }
 

@@ -12,6 +12,7 @@ import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.KnowsGroup;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.VoterRequest;
@@ -35,6 +36,7 @@ import io.pharos.server.access.Who;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import io.pharos.server.internal.PeerHosts;
+import io.pharos.server.internal.Peers;
 import io.pharos.server.internal.RemotingPeers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -60,10 +62,11 @@ public final class Controller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration FORMING_PERIOD = Duration.ofMillis(200);
+    private static final Duration KNOWN_PERIOD = Duration.ofMillis(500);
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(10);
     private static final Planes PLANES = new Planes(Map.of(
             Plane.CLIENT, Set.of(GetControllerMetadata.SPEC, GetSyncStateData.SPEC),
-            Plane.BROKER, Set.of(ReplicaHeartbeat.SPEC, VoterRequest.SPEC),
+            Plane.BROKER, Set.of(ReplicaHeartbeat.SPEC, VoterRequest.SPEC, KnowsGroup.SPEC),
             Plane.OPERATOR, Set.of(ElectMaster.SPEC, RemoveReplicas.SPEC)));
 
     private final Voters voters;
@@ -75,6 +78,7 @@ public final class Controller implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(lookups, loop));
     private final RemotingClient client;
     private final Formation formation;
+    private final KnownGroups known;
     private final Elector elector;
     private volatile long term = -1;
     private volatile boolean closed;
@@ -88,7 +92,7 @@ public final class Controller implements AutoCloseable {
     public Controller(Settings config, Path directory, ServerMetrics metrics, Clock clock) throws IOException {
         voters = Voters.of(config);
         allowed = AddressList.parse(config.get(ControllerKeys.PEER_ALLOW));
-        elector = new Elector(new RaftStore(), this::execute, clock, this::refusesConnections);
+
         try {
             Path root = config.get(ControllerKeys.STORE_PATH).isEmpty()
                     ? directory
@@ -99,13 +103,16 @@ public final class Controller implements AutoCloseable {
             AccessSetup access = AccessSetup.of(config, PLANES, clock, forming);
             client = new RemotingClient("controller", RemotingSetup.ofClient(config), clock, loop);
             opened.push(client);
+            Peers peers = new RemotingPeers(client, access.peerCredential());
+            known = new KnownGroups(directory.resolveSibling("known-groups"), state, voters, peers);
+            elector = new Elector(new RaftStore(), known, this::execute, clock, this::refusesConnections);
             PeerFilter filter =
                     new PeerFilter(voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
             Path raft = root.resolve("ratis");
             formation = new Formation(
                     voters,
                     raft,
-                    new RemotingPeers(client, access.peerCredential()),
+                    peers,
                     how -> new RaftNode(
                             voters, how, raft, bind, new RatisStateMachine(state, () -> execute(this::tick)), filter),
                     clock);
@@ -117,6 +124,7 @@ public final class Controller implements AutoCloseable {
         }
         loop.every(Elector.TICK, this::tick);
         forming.execute(this::form);
+        forming.every(KNOWN_PERIOD, known::update);
         metrics.gauge("pharos_controller_leader", "1 if this controller is the leader.", () -> term < 0 ? 0 : 1);
         metrics.gauge(
                 "pharos_controller_healthy",
@@ -148,6 +156,7 @@ public final class Controller implements AutoCloseable {
                                 Reply.ok(GetSyncStateData.encode(elector.describe(request.brokerNames())))))
                 .onEventLoop(GetControllerMetadata.SPEC, Handler.answering((request, exchange) -> metadata()))
                 .on(lookups, VoterRequest.SPEC, this::voter)
+                .on(lookups, KnowsGroup.SPEC, Handler.answering((request, exchange) -> known.answer(request)))
                 .behind(access.rules()::gate)
                 .build();
         RemotingServerConfig shared = RemotingSetup.of(config);
@@ -315,6 +324,7 @@ public final class Controller implements AutoCloseable {
         closed = true;
         client.close();
         forming.close();
+        known.update();
         RaftNode node = formation.node();
         if (node != null) {
             opened.push(node);

@@ -32,6 +32,7 @@ public final class Elector {
     private static final int MAX_TEXT = 255;
 
     private final GroupStore store;
+    private final GroupHistory history;
     private final Executor loop;
     private final Clock clock;
     private final Function<String, CompletableFuture<Boolean>> refusesConnections;
@@ -50,6 +51,16 @@ public final class Elector {
             Executor loop,
             Clock clock,
             Function<String, CompletableFuture<Boolean>> refusesConnections) {
+        this(store, GroupHistory.NONE, loop, clock, refusesConnections);
+    }
+
+    Elector(
+            GroupStore store,
+            GroupHistory history,
+            Executor loop,
+            Clock clock,
+            Function<String, CompletableFuture<Boolean>> refusesConnections) {
+        this.history = history;
         this.store = store;
         this.loop = loop;
         this.clock = clock;
@@ -78,7 +89,7 @@ public final class Elector {
     }
 
     private GroupLeader groupOf(String name) {
-        return groups.computeIfAbsent(name, key -> new GroupLeader(key, store, loop, clock, leaderSinceNanos));
+        return groups.computeIfAbsent(name, key -> new GroupLeader(key, store, history, loop, clock, leaderSinceNanos));
     }
 
     private void requireLeader() {
@@ -169,6 +180,12 @@ public final class Elector {
     public CompletableFuture<Void> remove(RemoveReplicas request) {
         GroupState group = require(request.brokerName());
         GroupLeader leading = groupOf(group.name());
+        for (long id : request.ids()) {
+            if (group.member(id) == null) {
+                throw new RequestFailed(
+                        RemoveReplicas.REFUSED, group.name() + " has no replica " + id + "; see 'pharos cluster'");
+            }
+        }
         boolean whole = request.ids().isEmpty();
         List<Member> remaining = new ArrayList<>();
         for (Member member : group.members()) {

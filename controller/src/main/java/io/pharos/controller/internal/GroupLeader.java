@@ -11,6 +11,7 @@ import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ final class GroupLeader {
     private final GroupStore store;
     private final Executor loop;
     private final Clock clock;
+    private final GroupHistory history;
+
+    /** Whether a controller remembers an earlier group of this name; null until that is asked. */
+    private @Nullable CompletableFuture<Boolean> existed;
+
     private boolean proposing;
     private boolean ended;
     private @Nullable Handover handover;
@@ -53,7 +59,9 @@ final class GroupLeader {
         }
     }
 
-    GroupLeader(String name, GroupStore store, Executor loop, Clock clock, long leaderSinceNanos) {
+    GroupLeader(
+            String name, GroupStore store, GroupHistory history, Executor loop, Clock clock, long leaderSinceNanos) {
+        this.history = history;
         this.name = name;
         this.store = store;
         this.loop = loop;
@@ -91,7 +99,7 @@ final class GroupLeader {
                     contacts.all().size(), group == null ? 0 : group.members().size());
             if (previous == null && size >= MAX_REPLICAS) {
                 throw refusal("group " + name + " has " + MAX_REPLICAS + " replicas; remove dead ones with"
-                        + " 'mqadmin cleanBrokerMetadata'");
+                        + " 'pharos replica remove'");
             }
         } else if (identity.incarnation() < known.incarnation()
                 || (!known.address().equals(identity.address()) && !contacts.isDead(known, now))) {
@@ -155,14 +163,13 @@ final class GroupLeader {
             Identity identity = contact.heartbeat.identity();
             Member member = Transitions.memberOf(group, identity);
             if (!contact.response.isDone() && (member == null || member.incarnation() < identity.incarnation())) {
-                return group == null
-                        ? Transitions.create(identity, contact.position().lastEpoch())
-                        : Transitions.register(group, identity);
+                return group == null ? create(contact) : Transitions.register(group, identity);
             }
         }
         if (group == null) {
             return null;
         }
+        existed = null;
         Election election = new Election(group, contacts, now);
         Member master = group.master();
         Contact current = master == null ? null : contacts.alive(master, now);
@@ -172,9 +179,24 @@ final class GroupLeader {
                 && proposal != null
                 && proposal.masterEpoch() == group.masterEpoch()
                 && proposal.setEpoch() == group.setEpoch()) {
-            return Transitions.alter(group, proposal.members());
+            return Transitions.alter(
+                    group,
+                    proposal.members(),
+                    Objects.requireNonNull(current).heartbeat.identity().minInSync());
         }
         return elected;
+    }
+
+    /** An empty replica starts no new group under a name that is remembered: a survivor of the old one may still come. */
+    private @Nullable GroupState create(Contact contact) {
+        Identity identity = contact.heartbeat.identity();
+        if (contact.position().lastEpoch() > 0) {
+            return Transitions.create(identity, contact.position().lastEpoch(), clock.wallMillis());
+        }
+        if (existed == null) {
+            existed = history.existed(name);
+        }
+        return existed.isDone() ? Transitions.create(identity, existed.join() ? 1 : 0, clock.wallMillis()) : null;
     }
 
     private static @Nullable GroupState handOver(Handover wanted, Election election, @Nullable Contact master) {
@@ -226,7 +248,10 @@ final class GroupLeader {
         if (wanted != null) {
             wanted.told = true;
         }
-        contact.response.complete(new ReplicaHeartbeat.Answer(member.id(), wanted != null, group.withoutTokens()));
+        boolean stepDown = wanted != null
+                || (member.id() == group.masterId()
+                        && new Election(group, contacts, clock.monotonicNanos()).masterShouldResign());
+        contact.response.complete(new ReplicaHeartbeat.Answer(member.id(), stepDown, group.withoutTokens()));
     }
 
     /** An operator's election. Completes once the replica is the master. */
@@ -245,6 +270,9 @@ final class GroupLeader {
                     : "there is no replica " + request.brokerId() + "; see 'pharos cluster'";
         } else if (contacts.alive(target, now) == null) {
             problem = "replica " + target.id() + " is not running";
+        } else if (election.isWorseThanMaster(target)) {
+            problem = "replica " + target.id()
+                    + " lacks data that the master has; see 'pharos cluster', and wait until it has repaired itself";
         } else if (!election.isElectable(target) && !request.force()) {
             problem = "replica " + target.id() + " may lack acknowledged messages; wait until it is in the sync state"
                     + " set, or accept their loss with 'pharos broker elect --force'";

@@ -25,11 +25,11 @@ final class Transitions {
      * A new group. If the replica's log has epochs, the controller has lost this group and cannot know who has all
      * messages: the master epoch then starts above 0, and only an operator can elect.
      */
-    static GroupState create(Identity identity, long lastEpoch) {
+    static GroupState create(Identity identity, long lastEpoch, long nowMillis) {
         return new GroupState(
                 identity.cluster(),
                 identity.group(),
-                identity.incarnation(),
+                nowMillis,
                 1,
                 GroupState.NO_MASTER,
                 lastEpoch,
@@ -67,7 +67,7 @@ final class Transitions {
      * Decides a master's proposal. A refusal also raises the set epoch, so that the master knows that no copy of the
      * proposal can succeed later.
      */
-    static GroupState alter(GroupState group, Map<Long, Long> proposed) {
+    static GroupState alter(GroupState group, Map<Long, Long> proposed, int configuredMinimum) {
         List<Member> next = new ArrayList<>();
         for (Member member : group.members()) {
             Long incarnation = proposed.get(member.id());
@@ -82,7 +82,23 @@ final class Transitions {
                 && set.contains(group.masterId())
                 && set.size()
                         >= Math.min(group.minInSync(), group.syncStateSet().size());
-        return group.withMembers(valid ? withoutReplaced(next) : group.members(), group.minInSync());
+        return valid
+                ? group.withMembers(withoutReplaced(next), minimum(group, set.size(), configuredMinimum))
+                : group.withMembers(group.members(), group.minInSync());
+    }
+
+    /** A group's minimum rises to the configured one only as its set grows, so that sends go on while the set is built. */
+    static int minimum(GroupState group, int setSize, int configured) {
+        return Math.min(configured, Math.max(group.minInSync(), setSize));
+    }
+
+    /** Leaves a group without a master and a set, so that only a forced election gives it one. */
+    static GroupState awaitOperator(GroupState group) {
+        return group.withMaster(
+                GroupState.NO_MASTER,
+                group.members().stream()
+                        .map(member -> member.with(false, member.unsure()))
+                        .toList());
     }
 
     private static List<Member> withoutReplaced(List<Member> members) {

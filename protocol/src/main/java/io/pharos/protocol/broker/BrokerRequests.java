@@ -8,6 +8,7 @@ import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.internal.replication.OpenReplication;
@@ -93,6 +94,7 @@ public final class BrokerRequests {
             OpenReplication.SPEC,
             FetchLog.SPEC,
             FetchSnapshot.SPEC,
+            FetchRecord.SPEC,
             RelayRequest.SPEC,
             ReplicaProof.SPEC,
             SkipDelayedMessages.SPEC,

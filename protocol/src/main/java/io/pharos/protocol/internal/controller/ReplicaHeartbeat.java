@@ -28,13 +28,25 @@ public record ReplicaHeartbeat(
         long seenVersion,
         Position position,
         Health health,
-        @Nullable Proposal proposal)
+        @Nullable Proposal proposal,
+        LogState log)
         implements Request {
     public static final int NOT_LEADER = 2007;
     public static final RequestSpec<ReplicaHeartbeat> SPEC = new RequestSpec<>(
             31_085,
             "REPLICA_HEARTBEAT",
             command -> Wire.decode("REPLICA_HEARTBEAT", command.body(), ReplicaHeartbeat::read));
+
+    /** A heartbeat of a build that reports only the end of its log. */
+    public ReplicaHeartbeat(
+            Identity identity,
+            long sequence,
+            long seenVersion,
+            Position position,
+            Health health,
+            @Nullable Proposal proposal) {
+        this(identity, sequence, seenVersion, position, health, proposal, LogState.UNKNOWN);
+    }
 
     /**
      * What stays the same while a broker runs.
@@ -50,13 +62,19 @@ public record ReplicaHeartbeat(
             long incarnation,
             long intactSince,
             int minInSync,
-            int timeoutMillis) {}
+            int timeoutMillis) {
+        /** The same replica after a restart that may have cost it data. */
+        public Identity restartedAs(long next) {
+            return new Identity(cluster, group, token, address, next, 0, minInSync, timeoutMillis);
+        }
+    }
 
     /**
      * How much of the log a replica has.
      *
      * @param knownEpoch it acknowledges nothing to masters before this epoch
      * @param lastEpoch of its last record; 0 for none
+     * @param end 0 for a log without records
      */
     public record Position(long knownEpoch, long lastEpoch, long end) {
         public static final Comparator<Position> BY_LOG =
@@ -89,7 +107,7 @@ public record ReplicaHeartbeat(
      * The response.
      *
      * @param id of the replica
-     * @param stepDown asks the master to resign, for an operator's election
+     * @param stepDown asks the master to resign: for an operator's election, or for a replica that has more data
      */
     public record Answer(long id, boolean stepDown, GroupState group) {
         public byte[] encode() {
@@ -139,6 +157,7 @@ public record ReplicaHeartbeat(
                 to.writeLong(member.getValue());
             });
         }
+        log.write(out);
     }
 
     private static ReplicaHeartbeat read(DataInputStream in) throws IOException {
@@ -156,7 +175,8 @@ public record ReplicaHeartbeat(
                 in.readLong(),
                 new Position(in.readLong(), in.readLong(), in.readLong()),
                 Health.valueOf(in.readUTF()),
-                in.readBoolean() ? new Proposal(in.readLong(), in.readLong(), readMembers(in)) : null);
+                in.readBoolean() ? new Proposal(in.readLong(), in.readLong(), readMembers(in)) : null,
+                LogState.read(in));
     }
 
     private static Map<Long, Long> readMembers(DataInputStream in) throws IOException {

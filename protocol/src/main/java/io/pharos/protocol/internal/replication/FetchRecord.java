@@ -1,0 +1,50 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import java.nio.ByteBuffer;
+
+/**
+ * FETCH_RECORD (31088): a slave asks for one record, to repair its own. The master checks the record, so this also tells
+ * it of a corrupt one. Responses: 0 with an {@link Answer}; 1 if the master's record is corrupt.
+ */
+public record FetchRecord(long session, long offset) implements Request {
+    public static final RequestSpec<FetchRecord> SPEC = new RequestSpec<>(
+            31_088,
+            "FETCH_RECORD",
+            command ->
+                    Wire.decode("FETCH_RECORD", command.body(), in -> new FetchRecord(in.readLong(), in.readLong())));
+
+    @Override
+    public RequestSpec<FetchRecord> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(session)
+                .putLong(offset)
+                .flip();
+    }
+
+    /**
+     * The response.
+     *
+     * @param start of the master's log
+     * @param record empty if the master has none at that offset
+     */
+    public record Answer(long start, ByteBuffer record) {
+        public byte[] encode() {
+            return ByteBuffer.allocate(Long.BYTES + record.remaining())
+                    .putLong(start)
+                    .put(record.duplicate())
+                    .array();
+        }
+
+        public static Answer decode(ByteBuffer body) {
+            return Wire.decode(
+                    "FETCH_RECORD response", body, in -> new Answer(in.readLong(), ByteBuffer.wrap(in.readAllBytes())));
+        }
+    }
+}
