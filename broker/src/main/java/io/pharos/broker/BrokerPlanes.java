@@ -57,6 +57,7 @@ import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.Probe;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.internal.replication.OpenReplication;
@@ -141,6 +142,7 @@ final class BrokerPlanes {
             OpenReplication.SPEC,
             FetchLog.SPEC,
             FetchSnapshot.SPEC,
+            FetchRecord.SPEC,
             ReplicaProof.SPEC,
             RelayRequest.SPEC);
 

@@ -11,8 +11,10 @@ import io.pharos.broker.failover.internal.ReplicaFiles;
 import io.pharos.broker.failover.internal.ReplicaHost;
 import io.pharos.broker.failover.internal.Route;
 import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.state.internal.StateLog;
 import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.RequestTable;
@@ -20,6 +22,7 @@ import io.pharos.server.internal.Peers;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -129,6 +133,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
         GroupState group = replica.group();
         Map<String, String> details = new HashMap<>();
         details.put("pharosControllerAddr", config.get(ReplicationKeys.CONTROLLER_ADDR));
+        details.put(
+                "pharosLogEpochs", Epoch.format(replicaFiles.epochs().before(log.end() > log.start() ? log.end() : 0)));
         if (group != null) {
             details.put("pharosMasterEpoch", Long.toString(group.masterEpoch()));
             details.put("pharosMinInSyncReplicas", Integer.toString(group.minInSync()));
@@ -258,7 +264,32 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     }
 
     @Override
-    public void copyFrom(String master, long session) throws IOException {
-        replication.snapshots.copyFrom(master, session);
+    public boolean copyFrom(String master, long session) throws IOException {
+        return replication.snapshots.copyFrom(master, session);
+    }
+
+    @Override
+    public void markStale() throws IOException {
+        replication.snapshots.markStale();
+    }
+
+    @Override
+    public CompletableFuture<?> publishState() {
+        return CompletableFuture.completedFuture(files.state())
+                .thenComposeAsync(StateLog::commitResync, replication.context.blocking())
+                .thenRunAsync(
+                        () -> {
+                            try {
+                                replication.snapshots.markCurrent();
+                            } catch (IOException failure) {
+                                throw new UncheckedIOException(failure);
+                            }
+                        },
+                        replication.context.blocking());
+    }
+
+    @Override
+    public long nextIncarnation() throws IOException {
+        return replicaFiles.nextIncarnation();
     }
 }

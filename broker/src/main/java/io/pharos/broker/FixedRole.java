@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class FixedRole implements RoleMode {
     private static final Logger LOG = LoggerFactory.getLogger(FixedRole.class);
     private static final Duration TABLE_POLL = Duration.ofSeconds(2);
+    private static final Duration REPAIR_PERIOD = Duration.ofSeconds(1);
     private static final Duration CATCH_UP = Duration.ofSeconds(3);
     private static final long STATUS_NANOS = Duration.ofMillis(40).toNanos();
 
@@ -72,6 +73,9 @@ final class FixedRole implements RoleMode {
         if (slave == null) {
             replication.snapshots.abandon();
             files.state().lead();
+            replication.snapshots.markCurrent();
+            replication.loop.every(
+                    REPAIR_PERIOD, () -> replication.sender.repair().discardIfRequested());
             replication.admission.onRefusal(host -> replication.context.execute(() -> refused(host)));
             replication.sender.start(0, List.of(), this::slavesChanged);
             slavesChanged();

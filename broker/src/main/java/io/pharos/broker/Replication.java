@@ -166,6 +166,12 @@ final class Replication {
         if (status.problem() != null) {
             all.put("pharosReplicationProblem", status.problem());
         }
+        ReplicaLog log = files.store().log();
+        long corrupt = log.firstCorrupt() >= 0 ? log.firstCorrupt() : log.corruptRecord();
+        if (corrupt >= 0) {
+            all.put("pharosLogCorruptAt", Long.toString(corrupt));
+        }
+        all.put("pharosLogLacksUnexpired", Boolean.toString(log.lacksUnexpired()));
         all.putAll(mode.details());
         return Reply.ok(new KvTable(all).encode());
     }

@@ -24,6 +24,7 @@ final class Mastership {
     private static final long SETTLE_NANOS = Duration.ofMillis(30).toNanos();
 
     private static final long DRAIN_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration PUBLISH_RETRY = Duration.ofSeconds(1);
     private static final long RESIGN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ReplicaContext context;
@@ -37,6 +38,12 @@ final class Mastership {
     private long phaseNanos;
     private long tickNanos;
     private long writableNanos;
+    private boolean started;
+    private boolean publishing;
+
+    /** Whether the controller has asked it to resign before it served. */
+    private boolean yielding;
+
     private @Nullable String shortage;
     private @Nullable Route route;
 
@@ -120,10 +127,15 @@ final class Mastership {
 
     private void step(long now) {
         long elapsed = now - phaseNanos;
-        if (phase == Phase.CONFIRMING && set.isEstablished()) {
+        if (phase == Phase.CONFIRMING && set.isEstablished() && yielding) {
+            // The set has this log's end now, and its members become sure. Consumers must not see what it lacks.
+            enter(Phase.RESIGNED);
+            publish(now);
+            heartbeatNow.run();
+        } else if (phase == Phase.CONFIRMING && set.isEstablished()) {
             enter(Phase.STARTING);
             publish(now);
-            context.offload(this::startServices, started -> started(), this::failed);
+            context.offload(this::startServices, done -> started(), this::failed);
         } else if (phase == Phase.DRAINING
                 && elapsed > SETTLE_NANOS
                 && (log.confirmed() == log.end() || elapsed > DRAIN_NANOS)) {
@@ -132,7 +144,12 @@ final class Mastership {
             heartbeatNow.run();
         } else if (phase == Phase.RESIGNED && elapsed > RESIGN_NANOS) {
             LOG.warn("no successor was elected, staying the master epoch=[{}]", group.masterEpoch());
-            enter(Phase.ACTIVE);
+            yielding = false;
+            enter(started ? Phase.ACTIVE : Phase.CONFIRMING);
+        } else if (phase == Phase.ACTIVE && host.isStale() && !publishing) {
+            publishing = true;
+            var unused = host.publishState()
+                    .whenComplete((done, failure) -> context.later(PUBLISH_RETRY, () -> publishing = false));
         }
     }
 
@@ -144,6 +161,7 @@ final class Mastership {
     private void started() {
         if (phase == Phase.STARTING) {
             LOG.info("serving as the master epoch=[{}] syncStateSet=[{}]", group.masterEpoch(), ids(group));
+            started = true;
             enter(Phase.ACTIVE);
             tick();
         }
@@ -187,6 +205,24 @@ final class Mastership {
             enter(Phase.DRAINING);
             host.appendPendingState();
             tick();
+        }
+    }
+
+    /** The controller wants another master. */
+    void stepDown() {
+        // After one vain attempt it serves first, so that a successor that never becomes sure cannot keep the group
+        // down.
+        yielding |= phase == Phase.CONFIRMING && !set.isEstablished();
+        resign();
+    }
+
+    /** Deals with corrupt records. */
+    void repair() {
+        if (phase != Phase.CONFIRMING) {
+            sender.repair()
+                    .step(ids(group).stream()
+                            .filter(id -> id != group.masterId())
+                            .toList());
         }
     }
 

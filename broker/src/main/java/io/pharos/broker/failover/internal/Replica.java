@@ -8,6 +8,7 @@ import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.replication.internal.SlaveSession;
 import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.LogState;
 import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
@@ -34,6 +35,7 @@ public final class Replica {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration MAX_RETRY = Duration.ofMillis(500);
+    private static final long RECOPY_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int TICKS_BEFORE_REPORT = 20;
     private static final String NO_MASTER =
             "the group has no master; start the members of its sync state set, or see 'pharos broker elect --help'";
@@ -48,6 +50,7 @@ public final class Replica {
     private final SyncRules rules;
     private final ControllerLink link;
     private final AtomicBoolean woken = new AtomicBoolean();
+    private ReplicaHeartbeat.Identity identity;
 
     private volatile @Nullable GroupState group;
     private volatile long id;
@@ -66,6 +69,13 @@ public final class Replica {
     private @Nullable String problem;
     private @Nullable String reported;
     private long troubledTicks;
+    private boolean stepDown;
+    private boolean forgotten;
+
+    /** Whether its next session may start with a new copy of the log. It has acknowledged nothing in this incarnation. */
+    private boolean recopy;
+
+    private @Nullable Long recopyNanos;
     private boolean failed;
     private boolean leaving;
     private boolean stopped;
@@ -94,6 +104,7 @@ public final class Replica {
         this.context = context;
         this.log = context.log();
         this.settings = settings;
+        identity = settings.identity;
         this.host = host;
         this.sender = sender;
         this.epochs = epochs;
@@ -147,14 +158,25 @@ public final class Replica {
 
     private ReplicaHeartbeat heartbeat(long sequence) {
         GroupState known = group;
-        long end = log.firstCorrupt() < 0 ? log.end() : log.firstCorrupt();
         return new ReplicaHeartbeat(
-                settings.identity,
+                identity,
                 sequence,
                 known == null ? 0 : known.version(),
-                new ReplicaHeartbeat.Position(Math.max(0, epoch), epochs.lastEpoch(end), end),
+                position(),
                 health(),
-                mastership == null ? null : mastership.proposal());
+                mastership == null ? null : mastership.proposal(),
+                logState());
+    }
+
+    private ReplicaHeartbeat.Position position() {
+        long end = log.firstCorrupt() < 0 ? log.end() : log.firstCorrupt();
+        long held = log.end() > log.start() ? end : 0;
+        return new ReplicaHeartbeat.Position(Math.max(0, epoch), epochs.lastEpoch(held), held);
+    }
+
+    private LogState logState() {
+        boolean corrupt = log.firstCorrupt() >= 0 || log.corruptRecord() >= 0;
+        return new LogState(log.start(), epochs.origin(), log.lacksUnexpired(), corrupt, host.isStale());
     }
 
     private Health health() {
@@ -172,24 +194,28 @@ public final class Replica {
         GroupState next = answer.group();
         GroupState known = group;
         Member self = next.member(answer.id());
-        if (known != null && known.created() != next.created()) {
-            report("the controller has lost its state of this group; restart the group's brokers");
+        boolean recreated = known != null && known.created() != next.created();
+        if (recreated && (next.master() == null || next.masterEpoch() <= epoch)) {
+            forgotten = true;
             return;
         }
-        if (self == null || self.incarnation() != settings.identity.incarnation()) {
+        if (self == null || self.incarnation() != identity.incarnation()) {
             return;
         }
-        if (known == null || next.version() > known.version()) {
+        forgotten = false;
+        if (known == null || recreated || next.version() > known.version()) {
             id = answer.id();
             group = next;
             if (next.masterEpoch() != epoch) {
                 changeRole(next);
             } else if (mastership != null) {
                 mastership.update(next);
+                alone = next.minInSync() == 1;
             }
         }
-        if (answer.stepDown() && mastership != null && next.masterEpoch() == epoch) {
-            mastership.resign();
+        stepDown = answer.stepDown() && next.masterEpoch() == epoch;
+        if (stepDown && mastership != null) {
+            mastership.stepDown();
         }
         status = describe();
     }
@@ -205,7 +231,10 @@ public final class Replica {
         if (master != null && master.id() == id) {
             problem = Route.HOLD.detail();
             host.route(Route.HOLD);
-            context.offload(() -> beginEpoch(mine), markerEnd -> lead(mine, markerEnd), why -> broken(mine, why));
+            long incarnation = identity.incarnation();
+            recopy = false;
+            context.offload(
+                    () -> beginEpoch(mine, incarnation), markerEnd -> lead(mine, markerEnd), why -> broken(mine, why));
             return;
         }
         problem = master == null ? NO_MASTER : null;
@@ -237,12 +266,18 @@ public final class Replica {
         return true;
     }
 
-    private long beginEpoch(long number) throws IOException {
+    private long beginEpoch(long number, long incarnation) throws IOException {
         host.stopMaster();
         log.flush();
         // Records after the corruption get confirmed now, so it must never truncate them to fetch it again.
+        if (log.firstCorrupt() >= 0) {
+            host.markStale();
+        }
         log.acceptCorruption();
-        epochs.begin(new Epoch(number, settings.identity.incarnation(), log.end()));
+        if (log.end() == log.start()) {
+            epochs.forget();
+        }
+        epochs.begin(new Epoch(number, incarnation, log.end()));
         return host.beginEpoch();
     }
 
@@ -255,9 +290,12 @@ public final class Replica {
         Mastership role = new Mastership(context, host, sender, set, current, link::send);
         mastership = role;
         problem = null;
-        alone = settings.identity.minInSync() == 1;
+        alone = current.minInSync() == 1;
         sender.start(mine, epochs.all(), role::advanced);
         host.announce(0, mine);
+        if (stepDown) {
+            role.stepDown();
+        }
         role.tick();
     }
 
@@ -269,22 +307,63 @@ public final class Replica {
         }
         Follower next = new Follower(context, master.address(), host, epochs, why -> followerEnded(mine, why));
         follower = next;
+        if (recopy && hasEnoughOtherCopies(current)) {
+            next.allowRecopy();
+        }
+        recopy = false;
         next.start(new OpenReplication(
-                current.name(),
-                id,
-                settings.identity.address(),
-                settings.identity.incarnation(),
-                mine,
-                settings.learner));
+                current.name(), id, identity.address(), identity.incarnation(), mine, settings.learner));
+    }
+
+    private boolean hasEnoughOtherCopies(GroupState current) {
+        return current.syncStateSet().stream()
+                        .filter(member -> member.id() != id && !member.unsure())
+                        .count()
+                >= current.minInSync();
+    }
+
+    /**
+     * A log gets its lost start back only by a new copy. The replica first registers as after a crash, which makes it unsure
+     * and voids any proposal that names it, so that it cannot be elected with a partial copy.
+     */
+    private void restoreHead() {
+        Follower session = follower;
+        GroupState current = group;
+        if (session == null
+                || current == null
+                || forgotten
+                || !session.couldRestoreHead()
+                || !hasEnoughOtherCopies(current)
+                || (recopyNanos != null && context.nowNanos() - recopyNanos < RECOPY_PAUSE_NANOS)) {
+            return;
+        }
+        recopyNanos = context.nowNanos();
+        context.offload(
+                host::nextIncarnation,
+                next -> {
+                    if (session.equals(follower)) {
+                        epoch = -1;
+                        endRole(SLAVE);
+                        identity = identity.restartedAs(next);
+                        recopy = true;
+                        link.send();
+                    }
+                },
+                failure -> LOG.error("replica identity not written; check the disk", failure));
     }
 
     private void followerEnded(long mine, Exception reason) {
+        long incarnation = identity.incarnation();
         if (reason instanceof LogMismatchException) {
             broken(mine, reason);
             return;
         }
         problem = "not connected to the master: " + reason.getMessage();
-        context.later(retry, () -> follow(mine));
+        context.later(retry, () -> {
+            if (incarnation == identity.incarnation()) {
+                follow(mine);
+            }
+        });
         retry = retry.compareTo(MAX_RETRY) < 0 ? retry.plus(FIRST_RETRY) : MAX_RETRY;
     }
 
@@ -318,9 +397,16 @@ public final class Replica {
         }
         if (mastership != null) {
             mastership.tick();
+            mastership.repair();
         }
+        restoreHead();
         status = describe();
         String trouble = link.problem() == null ? status.problem() : link.problem();
+        if (forgotten) {
+            trouble =
+                    "the controller has lost its state of this group, so there is no failover; run 'pharos broker elect "
+                            + identity.group() + " --force'";
+        }
         troubledTicks = trouble == null ? 0 : troubledTicks + 1;
         if (trouble == null) {
             reported = null;

@@ -25,9 +25,10 @@ public final class ReplicaFiles {
 
     private final GenerationalFile identity;
     private final String token;
-    private final long incarnation;
     private final long intactSince;
     private final EpochHistory epochs;
+
+    private volatile long incarnation;
 
     private record Stored(String token, long incarnation, long cleanEnd) {}
 
@@ -51,6 +52,9 @@ public final class ReplicaFiles {
                                 Wire.decode("epochs", ByteBuffer.wrap(bytes), in -> Wire.readList(in, Epoch::read)))
                         .orElse(List.of()),
                 list -> epochFile.write(Wire.encode(list, (all, out) -> Wire.writeList(all, out, Epoch::write))));
+        if (log.end() == log.start()) {
+            epochs.forget();
+        }
         boolean intact = before.cleanEnd == log.end()
                 && !log.crashed()
                 && log.firstCorrupt() < 0
@@ -71,6 +75,14 @@ public final class ReplicaFiles {
 
     public EpochHistory epochs() {
         return epochs;
+    }
+
+    /** Durably starts a new incarnation. */
+    public long nextIncarnation() throws IOException {
+        long next = incarnation + 1;
+        incarnation = next;
+        write(RUNNING);
+        return next;
     }
 
     /** The store was closed with its whole log flushed. */

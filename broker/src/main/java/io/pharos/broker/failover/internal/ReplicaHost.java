@@ -2,6 +2,7 @@ package io.pharos.broker.failover.internal;
 
 import io.pharos.broker.replication.internal.SlaveState;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 
 /** The broker around a {@link Replica}. The first three methods run on the blocking executor. */
 public interface ReplicaHost extends SlaveState {
@@ -13,6 +14,15 @@ public interface ReplicaHost extends SlaveState {
 
     /** Starts the master's services. The epoch's first record is confirmed. */
     void startMaster() throws IOException;
+
+    /** Records durably that the state may differ from that of the other replicas. Blocks. */
+    void markStale() throws IOException;
+
+    /** Makes the slaves copy this master's state, which is no longer stale once that is confirmed. */
+    CompletableFuture<?> publishState();
+
+    /** Durably starts a new incarnation without a restart, and returns it. Blocks. */
+    long nextIncarnation() throws IOException;
 
     /** Appends what the master holds only in memory, before it resigns. */
     void appendPendingState();

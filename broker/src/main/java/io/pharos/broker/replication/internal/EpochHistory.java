@@ -25,7 +25,8 @@ public final class EpochHistory {
         return epochs;
     }
 
-    private List<Epoch> before(long end) {
+    /** The epochs that a log with this end has records of. */
+    public List<Epoch> before(long end) {
         return epochs.stream().filter(epoch -> epoch.start() < end).toList();
     }
 
@@ -49,26 +50,31 @@ public final class EpochHistory {
     }
 
     /**
-     * Where a log and its master's stop being equal.
-     *
-     * @throws LogMismatchException if they share no epoch: no truncation is known to be safe then
+     * Where a log and its master's stop being equal. Negative if they share no epoch: no truncation is known to be safe
+     * then.
      */
-    long commonPoint(long end, List<Epoch> masters, long masterEnd) throws LogMismatchException {
+    long commonPoint(long end, List<Epoch> masters, long masterEnd) {
         List<Epoch> own = before(end);
-        for (int i = own.size() - 1; i >= 0; i--) {
-            int same = masters.indexOf(own.get(i));
-            if (same >= 0) {
-                return Math.min(endOf(own, i, end), endOf(masters, same, masterEnd));
-            }
-        }
         // A log from before the first election is compared byte by byte.
         if (own.isEmpty() && end <= masters.get(0).start()) {
             return end;
         }
-        throw LogMismatchException.diverged("they have no epoch in common");
+        return Epoch.commonPoint(own, end, masters, masterEnd);
     }
 
-    private static long endOf(List<Epoch> epochs, int index, long logEnd) {
-        return index + 1 < epochs.size() ? epochs.get(index + 1).start() : logEnd;
+    /** Whether this history was begun later than another one. An incarnation is the time of a start. */
+    boolean beganAfter(List<Epoch> other) {
+        return origin() > other.get(0).incarnation();
+    }
+
+    /** The incarnation that began the first epoch; 0 for none. */
+    public long origin() {
+        List<Epoch> all = epochs;
+        return all.isEmpty() ? 0 : all.get(0).incarnation();
+    }
+
+    /** A log without records has no epoch. */
+    public void forget() throws IOException {
+        adopt(List.of());
     }
 }

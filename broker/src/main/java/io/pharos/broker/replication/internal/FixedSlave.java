@@ -25,6 +25,7 @@ public final class FixedSlave {
     private static final Logger LOG = LoggerFactory.getLogger(FixedSlave.class);
     private static final Duration RETRY = Duration.ofMillis(300);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MISMATCH_RETRY = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
@@ -87,13 +88,21 @@ public final class FixedSlave {
     }
 
     private void run() {
+        boolean waiting = false;
         while (!stopped.isDone()) {
+            Duration pause = RETRY;
             try {
                 follow();
             } catch (LogMismatchException mismatch) {
+                if (!mismatch.isTemporary() || !waiting) {
+                    LOG.error("replication stopped reason=[{}]", mismatch.getMessage());
+                }
                 problem = String.valueOf(mismatch.getMessage());
-                LOG.error("replication stopped reason=[{}]", problem);
-                return;
+                if (!mismatch.isTemporary()) {
+                    return;
+                }
+                waiting = true;
+                pause = MISMATCH_RETRY;
             } catch (IOException | RuntimeException failure) {
                 String reason = "not connected to the master: " + failure.getMessage();
                 if (!reason.equals(problem) && !stopped.isDone()) {
@@ -102,7 +111,7 @@ public final class FixedSlave {
                 problem = reason;
             }
             var unused = stopped.copy()
-                    .completeOnTimeout(new IOException(), RETRY.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(new IOException(), pause.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
     }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.server.internal.Peers;
+import io.pharos.store.internal.replica.CorruptRecordException;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +43,8 @@ public final class Follower {
     private volatile long masterEnd = -1;
     private volatile boolean verified;
     private @Nullable LogReceiver receiver;
+    private @Nullable SlaveRepair repair;
+    private boolean recopy;
     private long session;
 
     /**
@@ -62,6 +65,16 @@ public final class Follower {
         this.state = state;
         this.epochs = epochs;
         this.ended = ended;
+    }
+
+    /** Before the start: lets the log be copied again if the master has unexpired records before its start. */
+    public void allowRecopy() {
+        recopy = true;
+    }
+
+    /** Whether copying the log again would bring back unexpired records that it lacks. */
+    public boolean couldRestoreHead() {
+        return isFollowing() && repair != null && repair.couldRestoreHead();
     }
 
     public void start(OpenReplication self) {
@@ -101,39 +114,12 @@ public final class Follower {
                     Peers.require(master, response, failure).body());
             session = answer.session();
             masterEnd = answer.end();
-            context.offload(() -> align(answer), this::stream, this::fail);
+            repair = new SlaveRepair(context, master, session);
+            context.offload(
+                    new LogAlignment(log, state, epochs, recopy, master, answer)::run, this::stream, this::fail);
         } catch (IOException | RuntimeException refused) {
             fail(refused);
         }
-    }
-
-    /** Makes the log a prefix of the master's, as far as offsets and epochs tell. */
-    private LogReceiver align(OpenReplication.Answer answer) throws IOException {
-        LogMismatchException.checkSegments(log.segmentBytes(), answer.segmentBytes());
-        log.flush();
-        if (epochs != null) {
-            if (log.end() > log.start()) {
-                truncate(epochs.commonPoint(log.end(), answer.epochs(), answer.end()), answer);
-            }
-            epochs.adopt(answer.epochs());
-        }
-        if (log.end() == log.start() || state.isStale()) {
-            state.copyFrom(master, answer.session());
-        } else {
-            LogMismatchException.checkRange(log.end(), answer.start(), answer.end());
-        }
-        return new LogReceiver(log, answer.start());
-    }
-
-    private void truncate(long common, OpenReplication.Answer answer) throws IOException {
-        long corrupt = log.firstCorrupt();
-        // Corrupt records are fetched again if the master still has them.
-        long offset = Math.max(log.start(), corrupt >= answer.start() ? Math.min(common, corrupt) : common);
-        if (offset < log.end()) {
-            LOG.warn("truncating the log to follow the master offset=[{}] bytes=[{}]", offset, log.end() - offset);
-            state.truncate(offset);
-        }
-        log.acceptCorruption();
     }
 
     private void stream(LogReceiver aligned) {
@@ -163,8 +149,17 @@ public final class Follower {
                 }
                 unflushed.add(log.end());
             }
+            if (state.isStale()) {
+                throw new IOException("its state must be copied again");
+            }
+            if (isFollowing() && repair != null) {
+                repair.step();
+            }
             renewFetches();
         } catch (IOException | RuntimeException failure) {
+            if (failure instanceof CorruptRecordException corrupt && repair != null) {
+                repair.reportCorrupt(corrupt.offset());
+            }
             fail(failure);
         }
     }

@@ -20,6 +20,7 @@ final class LogReceiver {
     private final ReplicaLog log;
     private final long from;
     private final long compareTo;
+    private final boolean sharesEpoch;
 
     /** Offset of the next byte of the stream. */
     private long position;
@@ -28,6 +29,12 @@ final class LogReceiver {
     private ByteBuffer partial = ByteBuffer.allocate(0);
 
     LogReceiver(ReplicaLog log, long masterStart) {
+        this(log, masterStart, false);
+    }
+
+    /** If the logs share an epoch, they cannot have diverged, and a difference in the overlap is corruption. */
+    LogReceiver(ReplicaLog log, long masterStart, boolean sharesEpoch) {
+        this.sharesEpoch = sharesEpoch;
         this.log = log;
         long end = log.end();
         long inSegment = end % log.segmentBytes();
@@ -86,7 +93,7 @@ final class LogReceiver {
         ByteBuffer ours = ByteBuffer.allocate(theirs.remaining());
         log.read(offset, ours);
         int mismatch = ours.flip().mismatch(theirs);
-        if (mismatch >= 0) {
+        if (mismatch >= 0 && !log.findCorruption(offset + mismatch, offset + mismatch + 1) && !sharesEpoch) {
             throw LogMismatchException.diverged("the bytes at offset " + (offset + mismatch) + " differ");
         }
     }

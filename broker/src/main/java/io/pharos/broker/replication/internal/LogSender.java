@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class LogSender {
     private final ReplicaContext context;
     private final ReplicaLog log;
     private final Duration timeout;
+    private final MasterRepair repair;
     private final Map<Long, SlaveSession> sessions = new LinkedHashMap<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean hasSessions;
@@ -61,6 +63,7 @@ public final class LogSender {
         this.context = context;
         this.log = context.log();
         this.timeout = timeout;
+        repair = new MasterRepair(context);
         log.onAdvance(this::wake);
     }
 
@@ -73,8 +76,13 @@ public final class LogSender {
         term = new Term(epoch, epochs, listener);
     }
 
+    public MasterRepair repair() {
+        return repair;
+    }
+
     public void stop() {
         term = null;
+        repair.reset();
         List.copyOf(sessions.values()).forEach(session -> close(session, "this broker is no longer the master"));
     }
 
@@ -149,7 +157,8 @@ public final class LogSender {
                 throw refuse(
                         session,
                         "the slave asks for offset " + request.from() + ", but the master's log spans " + log.start()
-                                + " to " + log.stored() + "; start the slave with an empty store directory");
+                                + " to " + log.stored()
+                                + "; keep the slave's store, and start a slave with another, empty directory");
             }
             session.cursor = request.from();
         }
@@ -163,6 +172,16 @@ public final class LogSender {
         session.fetches.add(batch);
         sendAll();
         return batch;
+    }
+
+    /** One record for a slave's repair. Blocks, and runs on any thread. */
+    public FetchRecord.Answer copyRecord(SlaveSession session, long offset) {
+        try {
+            return new FetchRecord.Answer(log.start(), log.copyRecord(offset));
+        } catch (IOException failure) {
+            context.execute(() -> repair.requested(session.slave.id(), offset));
+            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, String.valueOf(failure.getMessage()));
+        }
     }
 
     /** A slave has the log up to an offset. */
@@ -261,6 +280,8 @@ public final class LogSender {
                 log.read(session.cursor, buffer);
             }
         } catch (IOException failure) {
+            long from = session.cursor;
+            context.offload(() -> log.findCorruption(from, from + maxBytes), found -> {}, unreadable -> {});
             close(session, String.valueOf(failure.getMessage()));
             return;
         }

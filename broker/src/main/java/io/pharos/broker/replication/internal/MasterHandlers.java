@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.route.Names;
@@ -56,7 +57,8 @@ public final class MasterHandlers {
         table.on(io, OpenReplication.SPEC, (request, exchange) -> open(request, exchange, members))
                 .onEventLoop(FetchLog.SPEC, this::fetch)
                 .beyondRates(FetchLog.SPEC)
-                .onEventLoop(FetchSnapshot.SPEC, this::snapshot);
+                .onEventLoop(FetchSnapshot.SPEC, this::snapshot)
+                .onEventLoop(FetchRecord.SPEC, this::record);
     }
 
     private CompletionStage<Reply> open(
@@ -96,6 +98,15 @@ public final class MasterHandlers {
         return loop.submit(() ->
                         sender.require(request.session(), exchange.connection().id()))
                 .thenApplyAsync(session -> Reply.ok(export.fetch(request)), io);
+    }
+
+    private CompletionStage<Reply> record(FetchRecord request, Exchange exchange) {
+        return loop.submit(() ->
+                        sender.require(request.session(), exchange.connection().id()))
+                .thenApplyAsync(
+                        session -> Reply.ok(
+                                sender.copyRecord(session, request.offset()).encode()),
+                        io);
     }
 
     /** Deletes the snapshots of sessions that stream or have ended. Runs on the loop. */

@@ -4,12 +4,16 @@ import java.io.IOException;
 
 /** The state that a slave derives from its log. All methods may block. */
 public interface SlaveState {
-    /** Truncates the log. If that removes records that were applied, the state is stale, even after a crash. */
+    /** Truncates the log. If the state includes records from that offset on, it is stale, even after a crash. */
     void truncate(long offset) throws IOException;
 
-    /** Whether a truncation has removed records that were already applied. */
+    /** Whether the state may differ from what the log says, so that it must be copied. Does not block. */
     boolean isStale();
 
-    /** Replaces the state with the master's. An empty log also gets its start. */
-    void copyFrom(String master, long session) throws IOException;
+    /**
+     * Replaces the state with the master's. An empty log also gets its start.
+     *
+     * @return false if the master's snapshot is older than this log's start, so that nothing was replaced
+     */
+    boolean copyFrom(String master, long session) throws IOException;
 }

@@ -30,8 +30,10 @@ public final class SnapshotImport implements SlaveState {
     /** The base of the last copy, which names deleted topics whose records may still arrive. */
     private final Path keptBase;
 
-    /** Exists while the state may include records that were truncated. */
+    /** Exists while the state may differ from what the log says. */
     private final Path staleMarker;
+
+    private volatile boolean stale;
 
     public SnapshotImport(ReplicaLog log, StateLog state, Peers peers, Path directory) {
         this.log = log;
@@ -40,6 +42,28 @@ public final class SnapshotImport implements SlaveState {
         this.directory = directory;
         keptBase = directory.resolveSibling("base");
         staleMarker = directory.resolveSibling("stale");
+        stale = Files.exists(staleMarker);
+        state.onStale(() -> {
+            try {
+                markStale();
+            } catch (IOException failure) {
+                LOG.error("stale state not recorded; check the disk file=[{}]", staleMarker, failure);
+            }
+        });
+    }
+
+    /** The state must be copied from a master, even after a crash. */
+    public void markStale() throws IOException {
+        stale = true;
+        Files.createDirectories(staleMarker.resolveSibling(".").normalize());
+        FileOps.system().writeAndSync(staleMarker, new byte[0]);
+        FileOps.system().syncFolder(staleMarker.resolveSibling("."));
+    }
+
+    /** This broker's state is the group's from now on. */
+    public void markCurrent() throws IOException {
+        delete(staleMarker);
+        stale = false;
     }
 
     /** Resumes an interrupted first copy. Opening a store forgets the topic deletions after its log's end. */
@@ -69,8 +93,7 @@ public final class SnapshotImport implements SlaveState {
         // The state thread may still be on its way to the confirm offset.
         state.catchUp();
         if (state.isAheadOf(offset)) {
-            FileOps.system().writeAndSync(staleMarker, new byte[0]);
-            FileOps.system().syncFolder(staleMarker.resolveSibling("."));
+            markStale();
         }
         log.truncate(offset);
         state.rewind();
@@ -78,14 +101,17 @@ public final class SnapshotImport implements SlaveState {
 
     @Override
     public boolean isStale() {
-        return Files.exists(staleMarker);
+        return stale;
     }
 
     /** The log gets its first record only afterwards, so an interrupted copy is repeated. */
     @Override
-    public void copyFrom(String master, long session) throws IOException {
+    public boolean copyFrom(String master, long session) throws IOException {
         FetchSnapshot.Manifest manifest = FetchSnapshot.Manifest.decode(
                 peers.get(master, new FetchSnapshot(session, "", 0), TIMEOUT).body());
+        if (log.end() > log.start() && manifest.offset() < log.start()) {
+            return false;
+        }
         SnapshotFiles.delete(directory);
         Files.createDirectories(directory);
         try {
@@ -104,8 +130,9 @@ public final class SnapshotImport implements SlaveState {
         } finally {
             SnapshotFiles.delete(directory);
         }
-        delete(staleMarker);
+        markCurrent();
         LOG.info("copied the master's state offset=[{}] logStart=[{}]", manifest.offset(), log.start());
+        return true;
     }
 
     private void download(String master, long session, FetchSnapshot.Entry file) throws IOException {

@@ -26,6 +26,9 @@ final class Components {
         }
     }
 
+    /** Is told when the state may differ from that of the other replicas. */
+    volatile Runnable onStale = () -> {};
+
     void add(StateComponent component) {
         slots.add(new Slot(component));
     }
@@ -54,8 +57,15 @@ final class Components {
     }
 
     private void apply(MessageRecord record, long offset) {
+        boolean isNew = slots.stream().anyMatch(slot -> offset >= slot.from);
+        if (isNew && !record.bodyIsIntact()) {
+            onStale.run();
+        }
         try {
             StateRecord state = StateRecord.decode(record);
+            if (isNew && state.component().equals(StateRecord.RESYNC)) {
+                onStale.run();
+            }
             for (Slot slot : slots) {
                 if (offset >= slot.from && slot.component.name().equals(state.component())) {
                     slot.dirty = true;

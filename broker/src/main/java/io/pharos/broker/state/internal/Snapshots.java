@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,7 @@ public final class Snapshots {
     private final FileOps ops;
     private final Clock clock;
     private final CatchUp catchUp;
+    private final LongConsumer rewind;
     private final Map<String, GenerationalFile> files = new HashMap<>();
     private volatile long replayFrom;
     private volatile boolean urgent;
@@ -53,7 +55,15 @@ public final class Snapshots {
         long run() throws IOException;
     }
 
-    Snapshots(Components components, ReplicaLog log, Path directory, FileOps ops, Clock clock, CatchUp catchUp) {
+    Snapshots(
+            Components components,
+            ReplicaLog log,
+            Path directory,
+            FileOps ops,
+            Clock clock,
+            CatchUp catchUp,
+            LongConsumer rewind) {
+        this.rewind = rewind;
         this.components = components;
         this.log = log;
         this.directory = directory;
@@ -95,6 +105,9 @@ public final class Snapshots {
                 }
             }
             from = Math.min(from, slot.from);
+        }
+        if (log.end() > log.start() && (missing || from < log.start())) {
+            components.onStale.run();
         }
         replayFrom = from;
         return from;
@@ -218,6 +231,7 @@ public final class Snapshots {
                 slot.from = offset;
                 slot.dirty = true;
             }
+            rewind.accept(offset);
         }
         write();
     }

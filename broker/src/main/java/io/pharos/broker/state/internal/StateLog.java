@@ -59,13 +59,29 @@ public final class StateLog implements StateWriter, AutoCloseable {
     public StateLog(MessageStore store, Path directory, FileOps files, Clock clock) {
         this.store = store;
         log = store.log();
-        snapshots = new Snapshots(components, log, directory, files, clock, this::catchUp);
+        snapshots = new Snapshots(
+                components, log, directory, files, clock, this::catchUp, offset -> applied = Math.min(applied, offset));
         log.pin(snapshots::replayFrom);
     }
 
     /** Adds a component, before {@link #start}. */
     public void register(StateComponent component) {
         components.add(component);
+    }
+
+    /**
+     * Sets what runs when the state may differ from that of the other replicas: a snapshot or a state record was lost, or the
+     * master asks for a new copy. It runs before that state is written.
+     */
+    public void onStale(Runnable listener) {
+        components.onStale = listener;
+    }
+
+    /** Makes the slaves copy this master's state. Completes when the request is confirmed. */
+    public CompletableFuture<Appended> commitResync() {
+        Message record =
+                StateRecord.of(StateRecord.RESYNC, new byte[0], store.settings().storeHost());
+        return track(() -> store.appendState(record));
     }
 
     /** Restores the snapshots and replays the confirmed records after them. */
@@ -83,6 +99,9 @@ public final class StateLog implements StateWriter, AutoCloseable {
     /** The broker is about to append as a master. The log must be fenced. */
     public void lead() throws IOException {
         readAllTo = log.end();
+        if (isAheadOf(log.end())) {
+            components.onStale.run();
+        }
         rewind();
     }
 

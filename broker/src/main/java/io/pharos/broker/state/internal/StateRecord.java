@@ -13,6 +13,9 @@ import java.nio.charset.StandardCharsets;
 record StateRecord(String component, ByteBuffer change) {
     static final String TOPIC = "rmq_sys_PHAROS_STATE";
 
+    /** Names the record by which a master makes its slaves copy its state. */
+    static final String RESYNC = "resync";
+
     /** In the prepared transaction offset, which no client can set, also through an Apache RocketMQ master. */
     private static final long MARK = Long.MIN_VALUE;
 

@@ -64,7 +64,7 @@ class FailoverSimulationTest {
     void eachRuleIsNeeded(Simulation.Weakness weakness) {
         assertThat(LongStream.range(0, 200)
                         .anyMatch(seed -> new Simulation(seed, weakness).run().loss() != null))
-                .as("a seed that loses a confirmed message")
+                .as("a seed that loses a confirmed message or state")
                 .isTrue();
     }
 }

@@ -8,17 +8,21 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
+import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.json.Json;
+import io.pharos.store.internal.replica.LogBase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A machine with a disk, on which the real {@link Replica}, {@link LogSender} and follower run. */
 final class SimBroker implements ReplicaHost, SimWorld.Server {
     final String address;
     SimLog.Disk disk = new SimLog.Disk();
+    SimState state = new SimState();
     SimWorld.Program process;
     SimLog log;
     Replica replica;
@@ -32,6 +36,8 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
     private LogSender sender;
     private Route route = Route.HOLD;
     private boolean intact;
+    private CompletableFuture<Void> resync;
+    private long resyncEnd;
 
     SimBroker(Simulation simulation, String address) {
         this.simulation = simulation;
@@ -50,7 +56,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     /** Of its log before any corruption. */
     ReplicaHeartbeat.Position position() {
-        long end = disk.firstCorrupt < 0 ? log.end() : disk.firstCorrupt;
+        long end = log.end() == log.start() ? 0 : disk.firstCorrupt < 0 ? log.end() : disk.firstCorrupt;
         return new ReplicaHeartbeat.Position(0, new EpochHistory(epochs, all -> {}).lastEpoch(end), end);
     }
 
@@ -67,7 +73,11 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
         process = world.new Program(address);
         process.server = this;
         log = new SimLog(disk, simulation.syncFlush, process, simulation.checker);
-        process.every(Duration.ofSeconds(2), log::flush);
+        log.reportsHead = weakness != Simulation.Weakness.HEAD;
+        state.current = state.snapshot;
+        resync = null;
+        log.onAdvance(this::applyState);
+        process.every(Duration.ofSeconds(2), this::checkpoint);
         ReplicaContext context = new ReplicaContext(log, process, process::blocking, process, world, world.random);
         sender = new LogSender(context, Duration.ofSeconds(20));
         int minimum = weakness == Simulation.Weakness.RULE_3 ? 1 : simulation.minInSync;
@@ -84,6 +94,30 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
                 new EpochHistory(epochs, written -> epochs = written),
                 weakness.rules());
         replica.start();
+    }
+
+    private void applyState() {
+        state.catchUp(log, disk);
+        if (resync != null && log.confirmed() >= resyncEnd) {
+            state.stale = false;
+            resync.complete(null);
+            resync = null;
+        }
+    }
+
+    /** Flushes the log, writes the snapshot, and deletes the expired records before it. */
+    private void checkpoint() {
+        log.flush();
+        state.snapshot = state.current;
+        int deletable = Math.min(simulation.checker.expired, (int) (log.confirmed() / SimLog.RECORD) - 1);
+        if (deletable > disk.first && disk.firstCorrupt < 0) {
+            disk.startAt(deletable);
+        }
+    }
+
+    /** Whether it has every record that has not expired, up to the end of its log. */
+    boolean hasHead() {
+        return disk.first <= simulation.checker.expired;
     }
 
     void kill(boolean hostSurvives) {
@@ -109,11 +143,13 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
     /** Only while it is not running. */
     void keepOnly(int records) {
         intact = false;
-        disk.keep(records);
+        disk.keep(Math.max(records, disk.first));
     }
 
     void wipe() {
         keepOnly(0);
+        disk = new SimLog.Disk();
+        state = new SimState();
         epochs = List.of();
         token = address + simulation.nextId();
     }
@@ -135,6 +171,12 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
             return sender.fetch(FetchLog.SPEC.decode(command), connection)
                     .thenApply(batch -> Json.bytes(batch.encoded()));
         }
+        if (command.code() == FetchRecord.SPEC.code()) {
+            FetchRecord request = FetchRecord.SPEC.decode(command);
+            return CompletableFuture.completedFuture(
+                    sender.copyRecord(sender.require(request.session(), connection), request.offset())
+                            .encode());
+        }
         OpenReplication open = OpenReplication.SPEC.decode(command);
         SlaveSession.Slave slave =
                 new SlaveSession.Slave(open.id(), open.address(), "", open.incarnation(), false, connection);
@@ -149,6 +191,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     @Override
     public long beginEpoch() {
+        state.rewind(disk.records.size());
         log.add(-simulation.nextId());
         log.flush();
         return log.end();
@@ -166,11 +209,36 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     @Override
     public boolean isStale() {
-        return false;
+        return state.stale;
     }
 
     @Override
-    public void stopMaster() {}
+    public void markStale() {
+        state.stale = true;
+    }
+
+    @Override
+    public CompletableFuture<?> publishState() {
+        CompletableFuture<Void> confirmed = new CompletableFuture<>();
+        if (log.fenced) {
+            return CompletableFuture.failedFuture(new IOException("fenced"));
+        }
+        resync = confirmed;
+        resyncEnd = log.end() + SimLog.RECORD;
+        log.add(SimState.RESYNC);
+        return confirmed;
+    }
+
+    @Override
+    public long nextIncarnation() {
+        incarnation = simulation.nextId();
+        return incarnation;
+    }
+
+    @Override
+    public void stopMaster() {
+        resync = null;
+    }
 
     @Override
     public void startMaster() {}
@@ -183,9 +251,28 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     @Override
     public void truncate(long offset) throws IOException {
+        if (simulation.weakness != Simulation.Weakness.STATE) {
+            state.rewind((int) (offset / SimLog.RECORD));
+        }
         log.truncate(offset);
     }
 
     @Override
-    public void copyFrom(String master, long session) {}
+    public boolean copyFrom(String master, long session) throws IOException {
+        SimBroker source = simulation.broker(master);
+        if (!source.isRunning()
+                || !source.replica.status().master()
+                || source.replica.status().epoch() != replica.status().epoch()) {
+            throw new IOException("the session has ended");
+        }
+        if (log.end() == log.start()) {
+            log.startAt(new LogBase(source.log.start(), Map.of()));
+        } else if (source.state.current.applied() < disk.first) {
+            return false;
+        }
+        state.install(source.state.current);
+        state.stale = false;
+        applyState();
+        return true;
+    }
 }

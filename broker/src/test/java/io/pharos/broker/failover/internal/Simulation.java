@@ -43,7 +43,11 @@ final class Simulation {
         /** A slave joins without having caught up. */
         RULE_4,
         /** A replica counts as intact after any restart. */
-        RULE_5;
+        RULE_5,
+        /** A replica does not know that it lacks the start of the log. */
+        HEAD,
+        /** State that is newer than the log is kept. */
+        STATE;
 
         SyncRules rules() {
             return new SyncRules() {
@@ -86,6 +90,13 @@ final class Simulation {
         return ++ids;
     }
 
+    SimBroker broker(String address) {
+        return brokers.stream()
+                .filter(broker -> broker.address.equals(address))
+                .findFirst()
+                .orElseThrow();
+    }
+
     Outcome run() {
         brokers.forEach(SimBroker::start);
         load();
@@ -96,8 +107,30 @@ final class Simulation {
             world.run(random.nextInt(4) == 0 ? random.nextInt(50) : random.nextInt(3_000));
         }
         String stall = checker.violation == null ? heal() : null;
+        if (checker.violation == null && stall == null) {
+            checker.violation = lossAfterHealing();
+        }
         return new Outcome(
                 checker.violation, stall, checker.confirmed, controllers.group().masterEpoch());
+    }
+
+    private String lossAfterHealing() {
+        // A replica copies the log again only if the group can do without it meanwhile.
+        List<SimBroker> complete = brokers.size() > minInSync ? brokers : List.of(master());
+        for (int seconds = 0;
+                seconds < 120 && !(hasEqualLogs() && complete.stream().allMatch(SimBroker::hasHead));
+                seconds++) {
+            runHealed();
+            complete = brokers.size() > minInSync ? brokers : List.of(master());
+        }
+        world.run(3_000);
+        if (!complete.stream().allMatch(SimBroker::hasHead)) {
+            return "unexpired records are missing: the logs start at "
+                    + brokers.stream().map(broker -> broker.disk.first).toList();
+        }
+        List<SimState.Value> states =
+                brokers.stream().map(broker -> broker.state.current).toList();
+        return states.stream().distinct().count() == 1 ? null : "the states differ: " + states;
     }
 
     private void load() {
@@ -110,7 +143,7 @@ final class Simulation {
     private void fault() {
         SimBroker target = random.nextBoolean() ? master() : any(brokers);
         long millis = random.nextInt(10) == 0 ? 8_000 : random.nextInt(4_000);
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(15)) {
             case 0 -> crash(target, millis);
             case 1 -> {
                 target.stopCleanly();
@@ -139,6 +172,7 @@ final class Simulation {
                 isolate(master, 5_000, true, false);
                 world.after(2_000 + random.nextInt(1_500), () -> loseData(master, millis));
             }
+            case 13 -> checker.expired += random.nextInt(checker.confirmed.size() - checker.expired + 1);
             default -> isolate(any(brokers), 1_600 + millis, true, false);
         }
     }
@@ -201,13 +235,25 @@ final class Simulation {
         lossyIncarnation = broker.incarnation;
         broker.kill(random.nextBoolean());
         int size = broker.disk.records.size();
-        switch (random.nextInt(6)) {
+        int first = broker.disk.first;
+        switch (random.nextInt(8)) {
             case 0 -> broker.wipe();
+            case 3 -> {
+                // The commit log is gone. The identity, epochs and snapshots are not, and the log goes on after its old
+                // end.
+                broker.keepOnly(size);
+                broker.disk.startAt(size + 1);
+            }
+            case 4 -> {
+                broker.keepOnly(size);
+                broker.disk.startAt(first
+                        + random.nextInt(Math.max(1, Math.min(size, checker.confirmed.size()) - first)));
+            }
             case 1 -> broker.keepOnly(random.nextInt(size + 1));
             case 2 -> {
                 broker.keepOnly(size);
-                if (size > 0) {
-                    int corrupt = random.nextInt(size);
+                if (size > first) {
+                    int corrupt = first + random.nextInt(size - first);
                     broker.disk.records.set(corrupt, SimLog.CORRUPT);
                     broker.disk.firstCorrupt = (long) corrupt * SimLog.RECORD;
                 }
@@ -226,6 +272,7 @@ final class Simulation {
                                 .anyMatch(member -> member.token().equals(lossy.token)
                                         && member.incarnation() > lossyIncarnation
                                         && !member.unsure()
+                                        && lossy.hasHead()
                                         && lossy.disk.firstCorrupt < 0));
     }
 
@@ -263,7 +310,7 @@ final class Simulation {
     private boolean hasEqualLogs() {
         return brokers.stream()
                 .allMatch(broker -> broker.disk.records.size() == checker.confirmed.size()
-                        && IntStream.range(0, checker.confirmed.size())
+                        && IntStream.range(broker.disk.first, checker.confirmed.size())
                                 .allMatch(index -> checker.matches(index, broker.disk.records.get(index))));
     }
 
