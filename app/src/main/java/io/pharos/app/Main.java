@@ -9,6 +9,7 @@ import io.pharos.app.internal.cluster.DoctorCommand;
 import io.pharos.app.internal.cluster.ElectCommand;
 import io.pharos.app.internal.cluster.FenceCommand;
 import io.pharos.app.internal.cluster.KvCommand;
+import io.pharos.app.internal.cluster.ReplicaCommand;
 import io.pharos.app.internal.drain.CopyMetadataCommand;
 import io.pharos.app.internal.drain.DrainCommand;
 import io.pharos.app.internal.drain.UndrainCommand;
@@ -113,6 +114,7 @@ public final class Main {
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
         commands.put("cluster", ClusterCommand::new);
+        commands.put("replica", ReplicaCommand::new);
         commands.put("doctor", DoctorCommand::new);
         commands.put("drain", DrainCommand::new);
         commands.put("undrain", UndrainCommand::new);

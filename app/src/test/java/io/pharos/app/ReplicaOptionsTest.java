@@ -25,10 +25,10 @@ class ReplicaOptionsTest {
                 "standalone --replicas 3 --node 4 | must be from 1 to that number",
                 "standalone --replicas 3 --port 0 | needs a fixed --port",
                 "standalone --replicas 3 --broker-port 65530 | 10 ports for each node",
-                "broker elect b --force | --force needs --replica",
+                "broker elect b --dry-run | --dry-run needs --force",
                 "broker elect b --replica 0 | --replica must be 1 or more",
                 "broker elect b --controller nowhere | --controller must be HOST:PORT",
-                "broker elect b --controller 127.0.0.1:1 --replica 2 --force | add --yes to elect replica 2 of b and lose"
+                "replica remove b 2 --controller nowhere | --controller must be HOST:PORT"
             })
     void invalidOptionsAreRejectedBeforeAnythingStarts(String line, String reason) {
         assertThat(run(line)).isNotZero();

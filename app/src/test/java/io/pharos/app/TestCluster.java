@@ -146,7 +146,7 @@ final class TestCluster implements AutoCloseable {
                 line);
     }
 
-    private static Result run(Environment environment, String line) {
+    static Result run(Environment environment, String line) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Main.run(environment, new PrintWriter(out, true), new PrintWriter(err, true), line.split(" ", -1));

@@ -9,9 +9,12 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.controller.RemoveReplicas;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -111,13 +114,8 @@ public final class ControllerAdmin {
      * @param force also elects a replica that may lack acknowledged messages
      */
     public Elected elect(List<String> controllers, String broker, @Nullable Long replica, boolean force) {
-        List<Voter> voters = voters(controllers);
-        String leader = voters.stream()
-                .filter(voter -> voter.role() == Role.LEADER)
-                .map(Voter::address)
-                .findFirst()
-                .or(() -> namedLeader(voters))
-                .orElseThrow(() -> noLeader(voters));
+        String leader = leader(controllers);
+
         ExtFields result = client.call(leader, new ElectMaster(broker, replica == null ? -1 : replica, force))
                 .ext();
         return AdminClient.decode(
@@ -128,6 +126,49 @@ public final class ControllerAdmin {
                         Long.parseLong(String.valueOf(fields.get("masterBrokerId"))),
                         String.valueOf(fields.get("masterAddress")),
                         Long.parseLong(String.valueOf(fields.get("masterEpoch")))));
+    }
+
+    /** Asks each replica for its log, and says what a forced election would lose. Changes nothing. */
+    public ForcedElection preview(List<String> controllers, String broker, @Nullable Long replica) {
+        GetSyncStateData.Group group = group(leader(controllers), broker)
+                .orElseThrow(() -> AdminException.rejected(
+                        "the controller knows no broker group " + broker + "; start its replicas"));
+        Collection<ForcedElection.Report> reports = client.map(
+                        group.replicas(), member -> new ForcedElection.Report(member, runtime(broker, member)))
+                .values();
+        return ForcedElection.of(
+                broker,
+                reports.stream()
+                        .sorted(Comparator.comparingLong(
+                                report -> report.member().id()))
+                        .toList(),
+                replica);
+    }
+
+    private Map<String, String> runtime(String broker, GetSyncStateData.Replica member) {
+        if (!member.alive()) {
+            return Map.of();
+        }
+        // A running replica that cannot be asked may have the best log, so that is an error.
+        return ReplicaGroups.process(client, "", broker, member.address())
+                .runtime()
+                .stats()
+                .values();
+    }
+
+    /** Makes the controller forget a replica that is down and not in the sync state set. */
+    public void remove(List<String> controllers, String broker, long replica) {
+        client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
+    }
+
+    private String leader(List<String> controllers) {
+        List<Voter> voters = voters(controllers);
+        return voters.stream()
+                .filter(voter -> voter.role() == Role.LEADER)
+                .map(Voter::address)
+                .findFirst()
+                .or(() -> namedLeader(voters))
+                .orElseThrow(() -> noLeader(voters));
     }
 
     /** The leader need not be among the given controllers. */

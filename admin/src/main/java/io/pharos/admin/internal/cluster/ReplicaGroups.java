@@ -62,7 +62,20 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             boolean up,
             @Nullable Boolean inSync,
             @Nullable Long lagBytes,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable LogSummary log) {
+        /** A replica whose log is unknown. */
+        public Replica(
+                long id,
+                Topology.Role role,
+                String address,
+                boolean up,
+                @Nullable Boolean inSync,
+                @Nullable Long lagBytes,
+                @Nullable String problem) {
+            this(id, role, address, up, inSync, lagBytes, problem, null);
+        }
+    }
 
     /** A registered process. Its values are empty if it did not respond. */
     private record Report(
@@ -72,8 +85,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             @Nullable String failure) {
         @Nullable
         Long number(String key) {
-            String text = values.getOrDefault(key, "");
-            return text.matches("\\d{1,18}") ? Long.valueOf(text) : null;
+            return LogSummary.number(values, key);
         }
     }
 
@@ -171,7 +183,9 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         List<Replica> replicas = new ArrayList<>();
         for (Report report : reports) {
             long id = idOf(report, known);
-            boolean master = decided == null ? report.brokerId == 0 : id == decided.masterId() && id > 0;
+            boolean master = decided == null
+                    ? report.brokerId == 0
+                    : id == decided.masterId() && id > 0 && (report.failure == null || isAlive(known, id));
             Long end = report.number(LOG_END);
             replicas.add(new Replica(
                     id,
@@ -181,7 +195,8 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                     set == null ? null : Boolean.valueOf(set.contains(id)),
                     // The offsets are read at slightly different times, so a slave can appear to be ahead.
                     master || end == null || masterEnd == null ? null : Long.valueOf(Math.max(0, masterEnd - end)),
-                    report.failure == null ? report.values.get(PROBLEM) : report.failure));
+                    report.failure == null ? report.values.get(PROBLEM) : report.failure,
+                    LogSummary.of(report.values)));
         }
         for (GetSyncStateData.Replica member : known) {
             if (replicas.stream().noneMatch(replica -> replica.id == member.id())) {
@@ -199,6 +214,10 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 set,
                 newest.number("pharosMinInSyncReplicas"),
                 replicas);
+    }
+
+    private static boolean isAlive(List<GetSyncStateData.Replica> known, long id) {
+        return known.stream().anyMatch(member -> member.id() == id && member.alive());
     }
 
     /** A master registers as 0, whatever its id at the controller. */

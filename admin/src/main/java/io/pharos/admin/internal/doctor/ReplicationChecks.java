@@ -1,9 +1,13 @@
 package io.pharos.admin.internal.doctor;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +39,10 @@ final class ReplicationChecks {
             } else {
                 findings.add(noMaster(group));
             }
-            group.replicas().forEach(replica -> replica(group, replica).ifPresent(findings::add));
+            for (ReplicaGroups.Replica replica : group.replicas()) {
+                replica(group, replica).ifPresent(findings::add);
+                log(group, replica).ifPresent(findings::add);
+            }
         }
         return findings;
     }
@@ -63,7 +70,7 @@ final class ReplicationChecks {
                 group.controllers().isEmpty()
                         ? "start the master, or restart a slave with brokerId=0 and a master's brokerRole"
                         : "start the members of its sync state set; if they are lost, run 'pharos broker elect "
-                                + group.name() + " --replica ID --force', which can lose messages");
+                                + group.name() + " --force', which picks the best log and shows what would be lost");
     }
 
     private static Optional<Finding> syncStateSet(ReplicaGroups.Group group) {
@@ -83,7 +90,7 @@ final class ReplicationChecks {
     }
 
     private static Optional<Finding> replica(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
-        String subject = group.name() + "/" + replica.id() + " at " + replica.address();
+        String subject = subject(group, replica);
         String problem = replica.problem();
         Long lag = replica.lagBytes();
         if (problem != null && (group.hasMaster() || !replica.up())) {
@@ -93,7 +100,8 @@ final class ReplicationChecks {
                     problem,
                     replica.up() || group.controllers().isEmpty()
                             ? "see this broker's log, and check that the replicas can reach each other"
-                            : "start it; if it is gone for good, remove it with 'mqadmin cleanBrokerMetadata'"));
+                            : "start it; if it is gone for good, remove it with 'pharos replica remove " + group.name()
+                                    + " " + replica.id() + "'"));
         }
         return lag == null || lag <= MAX_LAG_BYTES
                 ? Optional.empty()
@@ -102,5 +110,38 @@ final class ReplicationChecks {
                         subject,
                         "is " + (lag >> 20) + " MiB behind its master",
                         "if the lag in 'pharos cluster' does not shrink, check the slave's log, disk and network"));
+    }
+
+    private static String subject(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+        return group.name() + "/" + replica.id() + " at " + replica.address();
+    }
+
+    private static Optional<Finding> log(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+        LogSummary log = replica.log();
+        if (log == null) {
+            return Optional.empty();
+        }
+        if (log.corruptAt() != null) {
+            return Optional.of(new Finding(
+                    Check.REPLICATION,
+                    subject(group, replica),
+                    "has a corrupt record at offset " + log.corruptAt() + " of its commit log",
+                    "keep the other replicas running, so that it can repair itself from them; then check its disk"));
+        }
+        return group.replicas().stream()
+                .filter(other -> other.log() != null && log.lacksHeadOf(other.log()))
+                .min(Comparator.comparingLong(
+                        other -> requireNonNull(other.log()).start()))
+                .map(
+                        other -> new Finding(
+                                Check.REPLICATION,
+                                subject(group, replica),
+                                "lacks unexpired messages: its log starts at offset " + log.start()
+                                        + ", that of replica " + other.id() + " at "
+                                        + requireNonNull(other.log()).start(),
+                                "keep replica " + other.id() + ", and free space on this one's disk. "
+                                        + (group.controllers().isEmpty()
+                                                ? "Add a slave with an empty directory to get another complete copy"
+                                                : "It then copies the log again, if minInSyncReplicas other replicas are in sync")));
     }
 }

@@ -2,6 +2,7 @@ package io.pharos.app.internal.cluster;
 
 import io.pharos.admin.internal.cluster.ClusterAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -66,11 +67,22 @@ public final class ClusterCommand extends ClientCommand {
             return;
         }
         Table summary = new Table("GROUP", "FAILOVER", "MASTER", "EPOCH", "SYNC-STATE-SET", "MIN-IN-SYNC");
-        Table replicas = new Table("GROUP", "REPLICA", "ROLE", "ADDRESS", "IN-SYNC", "LAG-BYTES", "PROBLEM");
+        Table replicas = new Table(
+                "GROUP",
+                "REPLICA",
+                "ROLE",
+                "ADDRESS",
+                "IN-SYNC",
+                "LAG-BYTES",
+                "LOG-EPOCH",
+                "LOG-START",
+                "LOG-END",
+                "PROBLEM");
         for (ReplicaGroups.Group group : groups) {
             String master = "NONE";
             for (ReplicaGroups.Replica replica : group.replicas()) {
                 master = replica.role() == Topology.Role.MASTER ? Long.toString(replica.id()) : master;
+                LogSummary log = replica.log();
                 replicas.row(
                         group.name(),
                         replica.id(),
@@ -78,7 +90,12 @@ public final class ClusterCommand extends ClientCommand {
                         replica.address(),
                         replica.inSync(),
                         replica.lagBytes(),
-                        replica.problem());
+                        log == null ? null : log.epoch(),
+                        log == null ? null : log.start(),
+                        log == null ? null : log.end(),
+                        replica.problem() == null && log != null && log.corruptAt() != null
+                                ? "corrupt at offset " + log.corruptAt()
+                                : replica.problem());
             }
             summary.row(
                     group.name(),

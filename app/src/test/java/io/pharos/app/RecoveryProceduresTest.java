@@ -1,0 +1,203 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The procedures of failover.md, step by step. */
+class RecoveryProceduresTest {
+    @TempDir
+    private Path folder;
+
+    private ReplicaRig rig;
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    @Test
+    void forcedElectionCostsTheStateNothingButTheLostRecords() throws Exception {
+        rig = new ReplicaRig(folder, 1);
+        rig.startGroup(3);
+        List<String> sent = rig.send(1, "m", 1, 10);
+        rig.stop(2);
+        rig.start(2);
+        rig.awaitHealthy();
+        rig.send(1, "timer", 20, 10, "TIMER_DELAY_SEC=3600");
+        rig.awaitHealthy();
+        Path checkpoint = rig.directory(2).resolve("checkpoint");
+        byte[] early = Files.readAllBytes(checkpoint);
+        rig.stop(2);
+        // After a kill, the log is confirmed only up to the last checkpoint.
+        Files.write(checkpoint, early);
+        rig.send(1, "lost", 5, 10);
+        rig.crash(1, 3);
+
+        rig.start(2);
+        rig.awaitOutput("broker elect b --force --yes", "Replica 1 is down and was in sync", "Replica 2 at");
+        rig.start(1);
+        rig.awaitHealthy();
+        rig.awaitOutput("broker elect b --replica 1", "is the master of b");
+
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.info(1, "timerCongestNum")).isEqualTo("20");
+    }
+
+    @Test
+    void forcedElectionChoosesTheLatestEpochBeforeTheLongestLog() throws Exception {
+        rig = new ReplicaRig(folder, 1, "minInSyncReplicas=1");
+        rig.startGroup(3);
+        List<String> sent = new ArrayList<>(rig.send(1, "m", 1, 10));
+        rig.stop(2);
+        rig.stop(3);
+        rig.send(1, "superseded", 1, 99_000);
+        rig.crash(1);
+        rig.start(2);
+        rig.awaitOutput("broker elect b --force --yes", "Replica 2 at");
+        rig.start(3);
+        rig.awaitHealthy();
+        sent.addAll(rig.send(2, "small", 20, 10));
+        rig.stop(3);
+        await().until(() -> rig.info(2, "pharosSyncStateSet").equals("2"));
+        rig.crash(2);
+        rig.start(1);
+        rig.start(3);
+
+        rig.awaitOutput("doctor", "run 'pharos broker elect b --force'");
+        assertThat(rig.run("broker elect b --force --dry-run"))
+                .contains("Replica 3 would become the master", "Replica 2 is down and was in sync")
+                .containsPattern("Replica 1 truncates 99\\d{3} bytes .* a later master had already replaced");
+        assertThat(rig.run("broker elect b --force --replica 1"))
+                .contains("They may hold acknowledged messages", "add --yes");
+        assertThat(rig.run("broker elect b --force --yes")).contains("Replica 3 at");
+
+        rig.awaitMessagesEverywhere(sent);
+    }
+
+    @Test
+    void lostMachineIsReplacedAndRemoved() throws Exception {
+        rig = new ReplicaRig(folder, 1);
+        rig.startGroup(3);
+        List<String> sent = rig.send(1, "m", 3, 10);
+        assertThat(rig.run("replica remove b 3")).contains("is running or in the sync state set");
+        assertThat(rig.run("replica remove b 9")).contains("has no replica 9");
+        rig.stop(3);
+
+        rig.start(4);
+
+        rig.awaitMessagesEverywhere(sent);
+        rig.awaitOutput("doctor", "pharos replica remove b 3");
+        rig.awaitOutput("replica remove b 3", "Removed replica 3 of b");
+        assertThat(rig.run("cluster")).doesNotContain("DOWN");
+    }
+
+    @Test
+    void twoLostMachinesAreReplacedWithoutAnEmptyGroup() throws Exception {
+        List<String> sent = loseTwoMachines();
+        rig.moveAway(rig.nameServerDirectory(1).resolve("controller"));
+        rig.startNameServers();
+
+        rig.start(2);
+        rig.start(3);
+
+        rig.awaitOutput("broker elect b --force --yes", "no running replica has any data");
+        assertThatThrownBy(() -> rig.send(2, "refused", 1, 10)).hasMessageContaining("no master");
+        rig.start(1);
+        rig.awaitOutput("broker elect b --force --yes", "The controller has lost its state", "Replica 3 at");
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.awaitHealthy()).isEqualTo(1);
+    }
+
+    @Test
+    void groupThatFormedWithoutTheSurvivorGivesWayToIt() throws Exception {
+        List<String> sent = loseTwoMachines();
+        rig.moveAway(rig.nameServerDirectory(1));
+        rig.startNameServers();
+        rig.start(2);
+        rig.start(3);
+        rig.send(rig.awaitHealthy(), "meanwhile", 1, 10);
+
+        rig.start(1);
+
+        rig.awaitOutput("doctor", "may hold the only copy");
+        assertThat(rig.run("broker elect b --force --yes")).contains("replica 3 has the best log of the oldest one");
+        assertThat(rig.run("broker elect b --force --yes --replica 3"))
+                .contains("has an unrelated log", "Replica 3 at");
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.directory(2).resolve("commitlog-displaced")).isNotEmptyDirectory();
+    }
+
+    private List<String> loseTwoMachines() throws Exception {
+        rig = new ReplicaRig(folder, 3);
+        rig.startGroup(3);
+        List<String> sent = rig.send(1, "m", 3, 10);
+        rig.stopNameServers();
+        for (int machine = 1; machine <= 3; machine++) {
+            rig.stop(machine);
+        }
+        for (int machine = 2; machine <= 3; machine++) {
+            rig.moveAway(rig.directory(machine));
+            rig.moveAway(rig.nameServerDirectory(machine));
+        }
+        return sent;
+    }
+
+    @Test
+    void runningGroupSurvivesTheLossOfAllControllerDirectories() throws Exception {
+        rig = new ReplicaRig(folder, 1);
+        rig.startGroup(2);
+        List<String> sent = new ArrayList<>(rig.send(1, "before", 1, 10));
+        rig.stopNameServers();
+        rig.moveAway(rig.nameServerDirectory(1));
+        rig.startNameServers();
+        sent.addAll(rig.send(1, "during", 1, 10));
+
+        rig.awaitOutput(
+                "broker elect b --force --dry-run",
+                rig.broker(1).ref().address(),
+                rig.broker(2).ref().address());
+        assertThat(rig.run("broker elect b --force --yes"))
+                .contains(" at " + rig.broker(1).ref().address() + " is the master");
+
+        rig.awaitOutput("broker elect b", " at " + rig.broker(2).ref().address() + " is the master");
+        rig.awaitHealthy();
+        sent.addAll(rig.send(2, "after", 1, 10));
+        rig.awaitMessagesEverywhere(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void singleBrokerBecomesAGroupAndGoesOnMeanwhile(boolean emptyReplicaFirst) throws Exception {
+        rig = new ReplicaRig(folder, 1);
+        rig.start(1, "enableControllerMode=false");
+        List<String> sent = new ArrayList<>(rig.send(1, "single", 2, 10));
+        rig.stop(1);
+        if (emptyReplicaFirst) {
+            rig.start(2);
+            await().until(() -> rig.info(2, "pharosRole").equals("master"));
+        }
+
+        rig.start(1);
+
+        await().until(() -> rig.info(1, "pharosRole").equals("master"));
+        rig.awaitHealthy();
+        sent.addAll(rig.send(1, "alone", 2, 10));
+        if (!emptyReplicaFirst) {
+            assertThat(rig.info(1, "pharosMinInSyncReplicas")).isEqualTo("1");
+            rig.start(2);
+        }
+        rig.awaitMessagesEverywhere(sent);
+        await().until(() -> rig.info(1, "pharosMinInSyncReplicas").equals("2"));
+    }
+}

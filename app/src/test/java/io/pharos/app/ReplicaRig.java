@@ -1,0 +1,268 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.QueueRange;
+import io.pharos.admin.internal.message.QueueCursor;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.app.internal.cli.Environment;
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.nameserver.NameServer;
+import io.pharos.testkit.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Name servers with controllers, and the replicas of group {@code b}, in this process. Machines count from 1. */
+final class ReplicaRig implements AutoCloseable {
+    static final String TOPIC = "orders";
+    static final int SEGMENT = 1 << 20;
+
+    private final Path folder;
+    private final List<Integer> nameServerPorts = new ArrayList<>();
+    private final List<String> controllers = new ArrayList<>();
+    private final Map<Integer, NameServer> nameServers = new HashMap<>();
+    private final Map<Integer, Integer> ports = new HashMap<>();
+    private final Map<Integer, Broker> brokers = new HashMap<>();
+    private final AdminClient admin;
+    private final List<String> settings;
+    private volatile long aheadMillis;
+
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMillis() {
+            return Clock.system().wallMillis() + aheadMillis;
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+    };
+
+    /** Starts the name servers. Settings are {@code key=value}, for all brokers. */
+    ReplicaRig(Path folder, int controllerCount, String... settings) throws Exception {
+        this.folder = folder;
+        this.settings = List.of(settings);
+        for (int i = 0; i < controllerCount; i++) {
+            nameServerPorts.add(TestPorts.reserve());
+            controllers.add("127.0.0.1:" + TestPorts.reserve());
+        }
+        startNameServers();
+        admin = new AdminClient(
+                new AdminConfig(List.of(addresses().split(";", -1)), Duration.ofMinutes(1), null, null),
+                Clock.system());
+    }
+
+    private String addresses() {
+        return nameServerPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(";"));
+    }
+
+    void startNameServers() throws Exception {
+        String peers = IntStream.range(0, controllers.size())
+                .mapToObj(i -> "n" + (i + 1) + "-" + controllers.get(i))
+                .collect(Collectors.joining(";"));
+        for (int machine = 1; machine <= controllers.size(); machine++) {
+            if (!nameServers.containsKey(machine)) {
+                nameServers.put(
+                        machine,
+                        TestCluster.startNameServer(
+                                nameServerDirectory(machine),
+                                Map.of(
+                                        "listenPort",
+                                        nameServerPorts.get(machine - 1).toString(),
+                                        "enableControllerInNamesrv",
+                                        "true",
+                                        "controllerDLegerPeers",
+                                        peers,
+                                        "controllerDLegerSelfId",
+                                        "n" + machine,
+                                        "controllerRaftPortOffset",
+                                        "1")));
+            }
+        }
+    }
+
+    void stopNameServers() {
+        nameServers.values().forEach(NameServer::close);
+        nameServers.clear();
+    }
+
+    Path nameServerDirectory(int machine) {
+        return folder.resolve("nameserver" + machine);
+    }
+
+    Path directory(int machine) {
+        return folder.resolve("broker" + machine);
+    }
+
+    Path segment(int machine, int index) {
+        return directory(machine).resolve("commitlog").resolve("%020d".formatted((long) index * SEGMENT));
+    }
+
+    void advanceClock(Duration time) {
+        aheadMillis = time.toMillis();
+    }
+
+    /** Starts a broker, and waits until it has an id. */
+    BrokerClient start(int machine, String... more) throws Exception {
+        Map<String, String> flags = new HashMap<>();
+        Stream.of(
+                        Stream.of(
+                                "bindAddress=127.0.0.1",
+                                "brokerIP1=127.0.0.1",
+                                "metricsPort=-1",
+                                "brokerName=b",
+                                "listenPort=" + ports.computeIfAbsent(machine, first -> TestPorts.reserve()),
+                                "namesrvAddr=" + addresses(),
+                                "storePathRootDir=" + directory(machine),
+                                "mappedFileSizeCommitLog=" + SEGMENT,
+                                "mappedFileSizeConsumeQueue=20000",
+                                "maxHashSlotNum=1000",
+                                "maxIndexNum=4000",
+                                "diskMaxUsedSpaceRatio=95",
+                                "flushConsumerOffsetInterval=200",
+                                "enableControllerMode=true",
+                                "controllerAddr=" + String.join(";", controllers),
+                                "controllerHeartBeatTimeoutMills=30000",
+                                "haMaxTimeSlaveNotCatchup=5000",
+                                "slaveTimeout=30000",
+                                "leaveRelaySeconds=0"),
+                        settings.stream(),
+                        Stream.of(more))
+                .flatMap(each -> each)
+                .map(setting -> setting.split("=", 2))
+                .forEach(pair -> flags.put(pair[0], pair[1]));
+        brokers.put(machine, Broker.start(BrokerConfig.reader().flags(flags).build(), clock));
+        if (Boolean.parseBoolean(flags.get("enableControllerMode"))) {
+            await().until(() -> !info(machine, "pharosReplicaId").equals("0"));
+        }
+        return broker(machine);
+    }
+
+    /** Starts replicas 1 to n, with the first as the master. */
+    void startGroup(int replicas) throws Exception {
+        for (int machine = 1; machine <= replicas; machine++) {
+            start(machine);
+        }
+        awaitHealthy();
+    }
+
+    void stop(int machine) {
+        brokers.remove(machine).close();
+    }
+
+    /** Ends brokers so that no role is handed over, and the next start finds that they did not stop cleanly. */
+    void crash(int... machines) throws Exception {
+        stopNameServers();
+        for (int machine : machines) {
+            stop(machine);
+            Files.writeString(directory(machine).resolve("abort"), "");
+        }
+        startNameServers();
+    }
+
+    void moveAway(Path path) throws IOException {
+        Files.move(path, Files.createTempDirectory(folder, "moved").resolve("moved"));
+    }
+
+    BrokerClient broker(int machine) {
+        return new BrokerClient(
+                admin, new BrokerRef("DefaultCluster", "b", "127.0.0.1:" + ports.get(machine), List.of()));
+    }
+
+    String info(int machine, String key) {
+        return broker(machine).runtime().stats().values().getOrDefault(key, "");
+    }
+
+    /** Waits until all running replicas are in sync at the same offset, and returns the master's machine. */
+    int awaitHealthy() {
+        AtomicInteger master = new AtomicInteger();
+        await().untilAsserted(() -> {
+            List<Integer> running = List.copyOf(brokers.keySet());
+            assertThat(running.stream().map(machine -> info(machine, "pharosReplicationProblem")))
+                    .containsOnly("");
+            assertThat(running.stream()
+                            .map(machine -> info(machine, "commitLogMaxOffset"))
+                            .distinct())
+                    .hasSize(1);
+            List<Integer> masters = running.stream()
+                    .filter(machine -> info(machine, "pharosRole").equals("master"))
+                    .toList();
+            assertThat(masters).hasSize(1);
+            master.set(masters.get(0));
+        });
+        return master.get();
+    }
+
+    /** Sends numbered messages of a size, and returns their names. */
+    List<String> send(int machine, String prefix, int count, int bytes, String... properties) {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            names.add(prefix + i);
+            TestCluster.send(broker(machine), TOPIC, prefix + i + " ".repeat(bytes), properties);
+        }
+        return names;
+    }
+
+    /** The names of the messages that a replica has. */
+    List<String> messages(int machine) {
+        QueueRange range = broker(machine).ranges(TOPIC, 1).get(0);
+        QueueCursor cursor = new QueueCursor(broker(machine), TOPIC, 0, range.min(), range.max());
+        List<String> names = new ArrayList<>();
+        while (cursor.hasNext()) {
+            cursor.next()
+                    .forEach(record -> names.add(StandardCharsets.UTF_8
+                            .decode(record.body())
+                            .toString()
+                            .strip()));
+        }
+        return names;
+    }
+
+    void awaitMessagesEverywhere(List<String> names) {
+        for (int machine : brokers.keySet()) {
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(messages(machine))
+                            .as("machine %d", machine)
+                            .isEqualTo(names));
+        }
+    }
+
+    /** Runs a command, and returns all its output. */
+    String run(String line) {
+        TestCluster.Result result = TestCluster.run(
+                new Environment(Map.of("NAMESRV_ADDR", addresses()), InputStream.nullInputStream(), false, false),
+                line + " --timeout 1m");
+        return result.out() + result.err();
+    }
+
+    /** Runs a command until its output has these texts. */
+    void awaitOutput(String line, String... texts) {
+        await().untilAsserted(() -> assertThat(run(line)).contains(texts));
+    }
+
+    @Override
+    public void close() {
+        stopNameServers();
+        admin.close();
+        brokers.values().forEach(Broker::close);
+    }
+}
