@@ -3,7 +3,7 @@ package io.pharos.broker.handler;
 import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.config.internal.GroupSettings;
+import io.pharos.broker.settings.internal.GroupSettings;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;

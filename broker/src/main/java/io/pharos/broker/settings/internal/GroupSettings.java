@@ -1,6 +1,7 @@
-package io.pharos.broker.config.internal;
+package io.pharos.broker.settings.internal;
 
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
