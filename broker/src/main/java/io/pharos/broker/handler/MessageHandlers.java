@@ -2,6 +2,7 @@ package io.pharos.broker.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
+import io.pharos.broker.state.internal.StateTopic;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.frame.Command;
@@ -81,6 +82,7 @@ public final class MessageHandlers {
 
     private Reply byOffset(ViewMessageById request) {
         MessageRecord message = store.recordAt(request.offset())
+                .filter(record -> !StateTopic.holds(record))
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + request.offset()));
         return Reply.ok(joined(List.of(message)));
