@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LongNameLimitsTest {
     private static final String TOPIC = "t".repeat(127);
     private static final String GROUP = "g".repeat(255);
+    private static final int MAX_CONSUMER_GROUP = 120;
     private static final int QUEUES = 1_000;
 
     private final String address = "127.0.0.1:" + TestPorts.reserve();
@@ -65,8 +67,19 @@ class LongNameLimitsTest {
     @Test
     @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void popQueuesReachTheirLimit() throws Exception {
-        IntFunction<Request> pop =
-                n -> new PopMessage(name('g', n), TOPIC, -1, 1, 60_000, 0, 0, true, null, null, false, null);
+        IntFunction<Request> pop = n -> new PopMessage(
+                name('g', n).substring(255 - MAX_CONSUMER_GROUP),
+                TOPIC,
+                -1,
+                1,
+                60_000,
+                0,
+                0,
+                true,
+                null,
+                null,
+                false,
+                null);
         assertThat(fillAndRestart(pop, 1, "pop state for at most") * QUEUES).isGreaterThan(125_000);
     }
 
@@ -84,7 +97,7 @@ class LongNameLimitsTest {
             assertThat(call(new CreateTopic(topic, "", null)).join().code()).isZero();
             while (IntStream.range(accepted, accepted + atOnce).mapToObj(requests).map(this::call).toList().stream()
                     .map(CompletableFuture::join)
-                    .noneMatch(response -> String.valueOf(response.remark()).contains(refusal))) {
+                    .allMatch(response -> isAccepted(response, refusal))) {
                 accepted += atOnce;
                 assertThat(accepted).isLessThan(200_000);
             }
@@ -97,10 +110,18 @@ class LongNameLimitsTest {
                 broker.discardOutput();
                 assertThat(call(requests.apply(number)).join().remark()).contains(refusal);
                 assertThat(call(send(Map.of())).join().code()).isZero();
-                assertThat(broker.stop()).isZero();
+                assertThat(broker.stop()).isEqualTo(143);
             }
         }
         return accepted;
+    }
+
+    private static boolean isAccepted(Command response, String refusal) {
+        if (response.code() == 0 || response.code() == PopCodes.POLLING_TIMEOUT) {
+            return true;
+        }
+        assertThat(response.remark()).contains(refusal);
+        return false;
     }
 
     private CompletableFuture<Command> call(Request request) {

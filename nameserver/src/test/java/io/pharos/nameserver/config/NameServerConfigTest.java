@@ -101,7 +101,8 @@ class NameServerConfigTest {
                         "clientSigned=[ja]",
                         "true or false",
                         "cluster-test mode is not supported",
-                        "needs controllerDLegerPeers")
+                        "needs controllerDLegerPeers",
+                        "jRaft is not supported")
                 .hasMessageNotContaining("\n");
     }
 

@@ -19,6 +19,7 @@ record Poll(
         Connection consumer,
         CompletableFuture<Popped> result) {
     private static final int CHARS_PER_SLOT = 32;
+    private static final int ID_CHARS_PER_SLOT = 256;
     private static final long HASH_MULTIPLIER = 0x100000001B3L;
 
     boolean isOverdue(long nowNanos) {
@@ -32,7 +33,8 @@ record Poll(
 
     /** Its share of the limit on waiting polls, by the memory that it keeps. */
     int slots() {
-        return 1 + filter.chars() / CHARS_PER_SLOT;
+        String attemptId = request.attemptId();
+        return 1 + filter.chars() / CHARS_PER_SLOT + (attemptId == null ? 0 : attemptId.length() / ID_CHARS_PER_SLOT);
     }
 
     /** Of the attempt id of an ordered pop; 0 for none. */

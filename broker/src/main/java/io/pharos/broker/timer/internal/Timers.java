@@ -17,6 +17,7 @@ import io.pharos.store.Appended;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -55,8 +57,8 @@ public final class Timers {
     private final Executor lookups;
     private final Clock clock;
 
-    /** Answers a recall that a client repeats. Guarded by itself. */
-    private final Set<RecallHandle> recalled = new LinkedHashSet<>();
+    /** Answers a recall that a client repeats. Holds digests, because a unique key can be long. Guarded by itself. */
+    private final Set<UUID> recalled = new LinkedHashSet<>();
 
     /** Until this time, a pending timer may have a copy on another broker. */
     private volatile long handoverEndMillis;
@@ -215,8 +217,9 @@ public final class Timers {
     }
 
     private CompletionStage<String> recall(RecallHandle handle) {
+        UUID digest = UUID.nameUUIDFromBytes(handle.text().getBytes(StandardCharsets.UTF_8));
         synchronized (recalled) {
-            if (recalled.contains(handle)) {
+            if (recalled.contains(digest)) {
                 return CompletableFuture.completedFuture(handle.uniqueKey());
             }
         }
@@ -236,7 +239,7 @@ public final class Timers {
         checkNoHandover(List.of(key));
         return removeClaimed(Map.of(key, countedTopic(timer.record()))).thenApply(appended -> {
             synchronized (recalled) {
-                recalled.add(handle);
+                recalled.add(digest);
                 if (recalled.size() > MAX_RECENT_RECALLS) {
                     recalled.remove(recalled.iterator().next());
                 }
