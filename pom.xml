@@ -64,12 +64,12 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <kafka.version>4.4.0</kafka.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <!-- 9.12 is the last for Java 17. -->
     <lucene.version>9.12.3</lucene.version>
     <lz4.version>1.14.1</lz4.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <pcollections.version>5.0.0</pcollections.version>
