@@ -13,6 +13,7 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.route.Permission;
@@ -62,7 +63,7 @@ record ClientSetup(Clients clients, QueueLocks locks, LockOwners lockOwners, Cli
         Clients clients = new Clients(settings(config), clock, timer, caughtUp, calls, locks, groups::isNotified);
         Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
         int queues = (int) Math.min(Integer.MAX_VALUE, Machine.heapBytes() / HEAP_PER_QUEUE);
-        StuckQueues stuck = new StuckQueues(clients, queues, after, rules(groups, files.topics()), clock);
+        StuckQueues stuck = new StuckQueues(clients, queues, after, rules(groups, files.topics(), files.role()), clock);
         Scheduler.Cancellation unused = keeping.every(stuck.period(), stuck::look);
         return new ClientSetup(clients, locks, lockOwners, calls, stuck);
     }
@@ -80,11 +81,12 @@ record ClientSetup(Clients clients, QueueLocks locks, LockOwners lockOwners, Cli
                 Machine.heapBytes() / HEAP_PART);
     }
 
-    private static StuckQueues.Rules rules(Groups groups, Topics topics) {
+    private static StuckQueues.Rules rules(Groups groups, Topics topics, Role role) {
         return new StuckQueues.Rules(
                 name -> {
                     TopicConfig topic = topics.find(name);
-                    return topic == null ? 0 : topic.readQueues();
+                    // Consumers send heartbeats to slaves too, but pull from the master.
+                    return topic == null || !role.isMaster() ? 0 : topic.readQueues();
                 },
                 (name, topic) -> {
                     TopicConfig known = topics.find(topic);

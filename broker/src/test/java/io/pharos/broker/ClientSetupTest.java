@@ -124,6 +124,20 @@ class ClientSetupTest {
         assertThat(findings(setup, owner)).singleElement().asString().endsWith(": the topic may not be read");
     }
 
+    @Test
+    void aSlaveReportsNoStuckQueues() throws Exception {
+        ClientSetup setup = setup("stuckQueueSeconds", "40");
+        files.role().becomeSlave();
+        FakeConnection member = join(setup);
+        for (int second = 0; second < 100; second++) {
+            beat(setup, member);
+            scheduler.advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(setup.clients().group("g")).isNotNull();
+        assertThat(stuckQueues(setup)).isZero();
+    }
+
     private double stuckQueues(ClientSetup setup) {
         ServerMetrics metrics = new ServerMetrics("broker", BrokerRequests.ALL);
         setup.show(metrics);
