@@ -223,7 +223,7 @@ class ReplicationTest {
     }
 
     @Test
-    void slaveBehindRetentionStopsAndAnEmptyOneGetsWhatIsRetained() throws Exception {
+    void slaveWithAnExpiredLogCopiesWhatIsRetained() throws Exception {
         Broker master = group.start(0, "flushConsumerOffsetInterval", "100");
         Broker slave = group.slave(1);
         group.send(master, "expires");
@@ -237,13 +237,10 @@ class ReplicationTest {
         });
 
         Broker behind = group.slave(1);
-        await().untilAsserted(() -> assertThat(group.problem(behind)).contains("behind the master's retention"));
-        behind.close();
-        group.wipe(1);
-        Broker empty = group.slave(1);
-        group.awaitCaughtUp(master, empty);
+        group.awaitCaughtUp(master, behind);
 
-        assertThat(hashes(group.bodies(empty))).hasSize(2).isEqualTo(hashes(group.bodies(master)));
+        assertThat(group.info(behind)).containsEntry("commitLogMinOffset", "2097152");
+        assertThat(hashes(group.bodies(behind))).hasSize(2).isEqualTo(hashes(group.bodies(master)));
     }
 
     @Test

@@ -209,7 +209,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     @Override
     public boolean isStale() {
-        return state.stale;
+        return state.stale && simulation.weakness != Simulation.Weakness.STATE;
     }
 
     @Override
@@ -251,9 +251,7 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
 
     @Override
     public void truncate(long offset) throws IOException {
-        if (simulation.weakness != Simulation.Weakness.STATE) {
-            state.rewind((int) (offset / SimLog.RECORD));
-        }
+        state.rewind((int) (offset / SimLog.RECORD));
         log.truncate(offset);
     }
 

@@ -46,7 +46,7 @@ final class Simulation {
         RULE_5,
         /** A replica does not know that it lacks the start of the log. */
         HEAD,
-        /** State that is newer than the log is kept. */
+        /** A replica ignores that its state is stale. */
         STATE;
 
         SyncRules rules() {
