@@ -89,7 +89,11 @@ public final class AccessRules {
 
     /** What stands before a request's handler; null when everybody may send it and nobody wants to know who did. */
     public @Nullable Gate gate(RequestSpec<?> request) {
-        Plane plane = planes.of(request);
+        return gate(request, planes.of(request));
+    }
+
+    /** The same for a request whose plane the caller knows. */
+    public @Nullable Gate gate(RequestSpec<?> request, Plane plane) {
         Rule rule = rule(plane);
         boolean identifies = signing && plane != Plane.CLIENT;
         if (rule.asksForNothing() && !identifies) {
@@ -120,7 +124,11 @@ public final class AccessRules {
 
     /** Whether a request would pass its {@link #gate}; logs and counts nothing. */
     public boolean admits(RequestSpec<?> request, Connection connection, Command command) {
-        Plane plane = planes.of(request);
+        return admits(planes.of(request), connection, command);
+    }
+
+    /** Whether a request would pass the rule of a plane; logs and counts nothing. */
+    public boolean admits(Plane plane, Connection connection, Command command) {
         Rule rule = rule(plane);
         AddressList allowed = rule.allowed();
         if ((allowed != null && !connection.comesFrom(allowed)) || !rule.isCertified(connection)) {

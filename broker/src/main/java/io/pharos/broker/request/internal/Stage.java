@@ -1,0 +1,11 @@
+package io.pharos.broker.request.internal;
+
+/** The stages of the {@link Pipeline} between the decoding of a request and its handler, in order. */
+public enum Stage {
+    /** May the principal perform the request's action on its resources? */
+    AUTHORIZE,
+    /** May the request be served now? */
+    QUOTA,
+    /** May this replica serve it? */
+    ROLE
+}
