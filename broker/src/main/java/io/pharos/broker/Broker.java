@@ -1,44 +1,61 @@
 package io.pharos.broker;
 
 import io.pharos.base.Clock;
-import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
-import io.pharos.broker.client.Away;
-import io.pharos.broker.client.MembersFile;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.client.internal.feature.MembershipFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.config.LiveSettings;
-import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.delay.internal.feature.DelaysFeature;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopReport;
+import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.broker.handler.ConfigHandlers;
-import io.pharos.broker.handler.MessageHandlers;
-import io.pharos.broker.offset.internal.ConfirmedCommits;
-import io.pharos.broker.registration.BrokerState;
-import io.pharos.broker.registration.Farewell;
-import io.pharos.broker.replication.internal.ReplicationStatus;
-import io.pharos.broker.replication.internal.SlaveProofs;
-import io.pharos.broker.settings.internal.GroupSettings;
+import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.group.internal.feature.GroupsFeature;
+import io.pharos.broker.handler.internal.feature.AdministrationFeature;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.feature.OffsetsFeature;
+import io.pharos.broker.offset.internal.feature.ProgressFeature;
+import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.pull.internal.feature.PullFeature;
+import io.pharos.broker.registration.internal.feature.RegistrationFeature;
+import io.pharos.broker.replication.internal.ApacheMaster;
+import io.pharos.broker.replication.internal.feature.ReplicationFeature;
+import io.pharos.broker.send.internal.feature.SendFeature;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.settings.internal.feature.SettingsFeature;
 import io.pharos.broker.stats.Statistics;
-import io.pharos.protocol.broker.UpdateConsumerOffset;
-import io.pharos.protocol.route.Permission;
+import io.pharos.broker.stats.internal.feature.StatisticsFeature;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.timer.internal.feature.TimersFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingServer;
-import io.pharos.remoting.RequestTable;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.Pulse;
-import io.pharos.server.RemotingSetup;
-import io.pharos.server.config.ConfigStore;
+import io.pharos.server.access.Plane;
+import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
-import io.pharos.store.StoreRefused;
+import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,253 +65,134 @@ public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
-    private static final Duration OFFSETS_NOTED = Duration.ofMillis(100);
-    private static final Duration SNAPSHOT_CHECK = Duration.ofMillis(200);
-    private static final Duration MEMBERS_NOTED = Duration.ofSeconds(10);
-    private static final Duration PULSE_PATIENCE = Duration.ofSeconds(2);
-
-    /** Counters of groups in topics may take up a seventh of the heap. */
-    private static final int HEAP_OF_A_COUNTED_GROUP = 8_192;
+    private static final Duration PULSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * How far below the broker's port clients with the "VIP channel" look for it: old ones do by default, and so does the
-     * dashboard. Source: the original's {@code MixAll.brokerVIPChannel}.
+     * dashboard. Source: Apache RocketMQ's {@code MixAll.brokerVIPChannel}.
      */
     private static final int VIP_DISTANCE = 2;
 
-    private volatile BrokerConfig config;
-    private Scheduler.@Nullable Cancellation offsetFlush;
-    private final @Nullable HttpEndpoint exporter;
+    private final LiveConfig config;
     private final BrokerThreads threads;
-    private final BrokerFiles files;
-    private final Arrivals arrivals;
-    private final ServicePermission permission;
-    private final RoutePermission routePermission;
-    private final Messaging messaging;
-    private final PopSetup pop;
-    private final FrontEnds frontEnds;
-    private final ClientSetup clients;
-    private final MembersFile members;
-    private final NameServers nameServers;
-    private final Replication replication;
-    private final GroupSettings groupSettings;
+    private final Assembly features;
     private final RemotingServer server;
+    private final @Nullable HttpEndpoint exporter;
 
     /** {@link #server}, for what may happen while it starts. */
     private final CompletableFuture<RemotingServer> listening = new CompletableFuture<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    private Broker(
-            BrokerConfig config,
-            ConfigStore<LiveSettings> settings,
-            BrokerThreads threads,
-            BrokerFiles files,
-            Arrivals arrivals)
+    private Broker(LiveConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> further)
             throws IOException {
         this.config = config;
         this.threads = threads;
-        this.files = files;
-        this.arrivals = arrivals;
         Clock clock = threads.clock();
+        AccessSetup access = access(config.get(), threads.keeping(), clock);
+        Arrivals arrivals = new Arrivals();
+        StorageFeature storage = new StorageFeature(config, arrivals, threads.delaying(), threads.snapshots(), clock);
+        features = new Assembly(config, storage, access.rules(), threads, arrivals);
         LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
-        permission = new ServicePermission(settings.live().brokerPermission(), clock);
-        routePermission = new RoutePermission(permission::announced, this::storeRefusesMessages);
-        clients = ClientSetup.of(config, files, clock, threads.timer(), threads.keeping(), this::onceCaughtUp);
-        members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
-        clients.clients().expect(members.load());
-        Statistics statistics = newStatistics();
-        messaging = Messaging.of(
-                config,
-                files,
-                new GroupRules(files.groups(), clients.clients(), clients.locks(), threads.creating(), noise),
-                new Messaging.Service(permission, statistics, clients, threads),
-                () -> settings.live().maxMessageSize(),
-                noise);
-        AccessSetup access = AccessSetup.of(config, BrokerPlanes.ALL, clock, threads.keeping());
-        access.show(threads.metrics(), () -> 0);
-        nameServers = new NameServers(
-                config,
-                () -> new BrokerState(files.topics().table(), routePermission.current()),
-                new OrderedTopics(files.topics(), threads.keeping()),
-                access.peerCredential(),
-                threads.timer(),
-                clock);
-        nameServers.configure(config);
-        pop = new PopSetup(config, files, messaging, threads, noise);
-        frontEnds = new FrontEnds(() -> this.config, files, threads, access, clients.clients(), nameServers, listening);
-        replication = new Replication(() -> this.config, files, nameServers, access, threads);
-        groupSettings = new GroupSettings(
-                settings, files.state(), threads.keeping(), replication.context.peers(), this::masterAddress);
-        files.state().register(groupSettings);
-        files.role().register(groupSettings);
         try {
-            server = listen(requestTable(settings, statistics, access, noise).build(), settings, statistics, noise);
+            addFeatures(
+                    new FeatureContext(config, MemoryBudget.ofHeap(), threads.timer(), threads.keeping(), noise, clock),
+                    storage,
+                    access);
+            further.forEach(feature -> features.add(feature.apply(storage)));
+            server = features.recover(noise)
+                    .name("broker")
+                    .secondPort(config.get().whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
+                    .start();
         } catch (IOException | RuntimeException failure) {
-            replication.stop();
-            nameServers.close();
+            StopReport unused = new StopReport();
+            features.stop(StopStage.DISCONNECT, unused);
+            features.shutDown(unused);
             throw failure;
         }
         listening.complete(server);
-        showState(statistics);
-        exporter = threads.startExporter(config);
-        begin(statistics);
+        access.show(threads.metrics(), () -> 0);
+        threads.metrics().gauge("pharos_connections", "Open connections.", server::connections);
+        threads.showBacklogs();
+        features.start();
+        exporter = threads.startExporter(config.get());
+        threads.vitals()
+                .serving(
+                        new Readiness(
+                                storage.store(),
+                                features.feature(RegistrationFeature.class).nameServers()::status,
+                                features.feature(ReplicationFeature.class)::status),
+                        List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
     }
 
-    /** Replays the log, takes the configured role, and opens the port. */
-    private RemotingServer listen(
-            RequestTable table, ConfigStore<LiveSettings> settings, Statistics statistics, LogLimiter noise)
-            throws IOException {
-        // Before the replay, which may change settings.
-        settings.onChange(live -> reconfigure(config.updated(settings.current())));
-        settings.onChange(this::changed);
-        files.recover();
-        groupSettings.enforceOrLog();
-        replication.prepare(table, noise);
-        arrivals.deliverTo(messaging.pulling(), pop.service(), files.delayed());
-        return RemotingServer.builder(RemotingSetup.of(config), table, threads.clock(), threads.timer())
-                .name("broker")
-                .secondPort(config.whole(ServerKeys.LISTEN_PORT) - VIP_DISTANCE)
-                .listener((connection, cause) -> clients.clients().closed(connection))
-                .listener((connection, cause) -> replication.connectionClosed(connection))
-                .observer(threads.metrics().and(statistics.sendTimes()))
-                .start();
+    /** The list of features. Each may use the ones before it; they start in this order, and stop in reverse. */
+    private void addFeatures(FeatureContext context, StorageFeature storage, AccessSetup access) throws IOException {
+        MessageStore store = storage.store();
+        var topicsFeature = features.add(new TopicsFeature(context, storage));
+        Topics topics = topicsFeature.table();
+        Groups groups =
+                features.add(new GroupsFeature(context, storage.state())).table();
+        var offsetsFeature = features.add(new OffsetsFeature(context, storage, topicsFeature, groups));
+        Offsets offsets = offsetsFeature.table();
+        var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
+                .messages();
+        Statistics stats =
+                features.add(new StatisticsFeature(context, topics, groups)).statistics();
+        var nameServers = features.add(new RegistrationFeature(context, store, topics, access))
+                .nameServers();
+        var clients = features.add(
+                new ClientsFeature(context, storage, topics, groups, threads.creating(), this::onceCaughtUp));
+        Clients registry = clients.registry();
+        var pull = features.add(new PullFeature(
+                context, store, topics, offsets, clients, stats, threads.reading(), threads.filtering()));
+        Pulling pulls = pull.pulling();
+        features.add(new MembershipFeature(context, clients, topics, groups, nameServers, pulls, pull.filters()));
+        features.add(new ProgressFeature(context, offsetsFeature, clients, pulls, stats));
+        var timers = features.add(new TimersFeature(context, storage, topics, threads.lookups()));
+        var transactions = features.add(new TransactionsFeature(
+                context, storage, topics, offsets, registry, timers.timers(), threads.lookups()));
+        var send = features.add(new SendFeature(context, store, topics, clients, transactions, timers, stats));
+        var frontEnds = features.add(new FrontEndFeature(
+                context, topics, groups, registry, nameServers, access, listening, threads.metrics()));
+        var popThreads =
+                new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
+        features.add(new PopFeature(
+                context,
+                storage,
+                topics,
+                groups,
+                offsets,
+                clients,
+                pull,
+                send.retrying(),
+                stats,
+                frontEnds.cluster(),
+                popThreads));
+        features.add(new AdministrationFeature(
+                context,
+                storage,
+                topics,
+                groups,
+                offsets,
+                delays,
+                registry,
+                pulls,
+                stats,
+                nameServers,
+                access.rules()));
+        var tables = new ApacheMaster.Tables(topics, groups, offsets.replicated(), delays);
+        var replication = features.add(new ReplicationFeature(
+                context, storage, tables, offsets, nameServers, () -> registry.size() > 0, access));
+        features.add(new SettingsFeature(context, storage.state(), nameServers, replication));
     }
 
-    /** The master's address, if this broker is a slave that knows it. */
-    private @Nullable String masterAddress() {
-        ReplicationStatus status = replication.status();
-        return status.master() ? null : status.masterAddress();
-    }
-
-    private boolean storeRefusesMessages() {
-        return files.store()
-                .refusal()
-                .filter(refusal -> refusal.reason() != StoreRefused.Reason.CLOSED)
-                .isPresent();
-    }
-
-    private Statistics newStatistics() {
-        return new Statistics(
-                new Statistics.Names(
-                        config.get(BrokerKeys.BROKER_CLUSTER_NAME), files.groups()::contains, files.topics()::isSystem),
-                threads.clock(),
-                Machine.heapBytes() / HEAP_OF_A_COUNTED_GROUP);
-    }
-
-    private RequestTable.Builder requestTable(
-            ConfigStore<LiveSettings> settings, Statistics statistics, AccessSetup access, LogLimiter noise) {
-        ClientCreation creation = new ClientCreation(access.rules(), settings::live);
-        RequestTable.Builder table = BrokerRequestTable.of(
-                new BrokerRequestTable.Subjects(
-                        permission, files, messaging, clients, statistics, config.identity(), nameServers::announced),
-                creation,
-                threads,
-                noise);
-        new ConfigHandlers(settings, groupSettings, nameServers::announced).enter(table, threads.admin());
-        new MessageHandlers(files.store(), () -> config.whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
-                .enter(table, threads.admin());
-        nameServers.enter(table);
-        pop.enter(table, () -> config, clients, statistics, frontEnds.cluster());
-        frontEnds.enter(table);
-        SlaveProofs proofs = new SlaveProofs(replication.context, this::masterAddress);
-        proofs.enter(table);
-        replication.admission.verifyWith(proofs);
-        replication.enter(table);
-        if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
-            table.intercept(
-                    UpdateConsumerOffset.SPEC.code(),
-                    new ConfirmedCommits(files.offsets().replicated(), threads.keeping(), threads.timer()));
-        }
-        return table.behind(creation::gate);
-    }
-
-    /** Applies the run-time keys that are not part of {@link LiveSettings}. */
-    private void reconfigure(BrokerConfig next) {
-        long previousInterval = config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
-        config = next;
-        files.store().configure(StoreSetup.of(next), StoreSetup.limits(next), BrokerFiles.memoryBytes(next));
-        messaging.configure(next);
-        nameServers.configure(next);
-        if (next.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL) != previousInterval) {
-            scheduleOffsetFlush();
-        }
-    }
-
-    private synchronized void scheduleOffsetFlush() {
-        if (offsetFlush != null) {
-            offsetFlush.cancel();
-        }
-        offsetFlush = threads.keeping()
-                .every(
-                        Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)),
-                        files.offsets()::maintain);
+    /** The rules of the planes. Each request's plane is in its descriptor. */
+    static AccessSetup access(BrokerConfig config, Scheduler background, Clock clock) throws IOException {
+        return AccessSetup.of(config, new Planes(Map.of(Plane.CLIENT, Set.of())), clock, background);
     }
 
     private void onceCaughtUp(Runnable task) {
         CompletableFuture<Void> unused = listening.thenAccept(there -> there.afterTurn(task));
-    }
-
-    private void showState(Statistics statistics) {
-        BrokerMetrics shown = new BrokerMetrics(threads.metrics(), config.get(BrokerKeys.BROKER_CLUSTER_NAME), name());
-        shown.messages(statistics, files);
-        shown.lag(files, threads.clock());
-        messaging.deferred().show(shown, threads);
-        new ConnectionMetrics(shown, clients.clients()).register();
-        shown.state(permission, files, clients.clients());
-        clients.show(threads.metrics());
-        shown.storage(files.store(), threads.clock());
-        shown.nameServers(nameServers::status);
-        threads.metrics().gauge("pharos_connections", "Open connections.", server::connections);
-        threads.metrics().gauge("pharos_held_pulls", "Pulls that wait for messages.", messaging.pulling()::waiting);
-        threads.metrics()
-                .waiting(Map.of(
-                        "admin", threads.admin()::backlog,
-                        "creating", threads.creating()::backlog,
-                        "lookups", threads.lookups()::backlog,
-                        "reads", threads.reading()::backlog));
-    }
-
-    /** An operator has changed settings, such as to take the broker out of service. */
-    private void changed(LiveSettings settings) {
-        // First what cannot fail: a broker that is to take no more messages takes none, whatever becomes of the rest.
-        if (settings.brokerPermission() != permission.announced()) {
-            permission.change(
-                    settings.brokerPermission(), Duration.ofSeconds(config.get(BrokerKeys.PERMISSION_GRACE_SECONDS)));
-            nameServers.changed();
-        }
-        files.change(settings);
-    }
-
-    /** What goes on by itself, and what may begin now that all is there. */
-    private void begin(Statistics statistics) {
-        if ((permission.announced() & Permission.WRITE) == 0) {
-            LOG.warn(
-                    "messages are refused because of brokerPermission permission=[{}] toTakeThem=[{}]",
-                    permission.announced(),
-                    "mqadmin updateBrokerConfig -b " + address() + " -k brokerPermission -v 6");
-        }
-        messaging.pulling().start(threads.timer());
-        statistics.start(threads.timer());
-        scheduleOffsetFlush();
-        threads.keeping().every(OFFSETS_NOTED, files.offsets()::note);
-        threads.snapshots().every(SNAPSHOT_CHECK, this::writeSnapshots);
-        threads.keeping().every(MEMBERS_NOTED, () -> members.note(this::present));
-        files.topics().onChange(nameServers::changed);
-        routePermission.watch(threads.timer(), nameServers::changed);
-        replication.start();
-        threads.vitals()
-                .serving(
-                        new Readiness(files.store(), nameServers::status, replication::status),
-                        List.of(new Pulse("an event loop", server::turn, PULSE_PATIENCE)));
-    }
-
-    private void writeSnapshots() {
-        files.state().snapshots().writeIfDue(Duration.ofMillis(config.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL)));
-    }
-
-    private List<Away> present() {
-        return clients.clients().members(clients.stuck().pulled());
     }
 
     /**
@@ -305,24 +203,15 @@ public final class Broker implements AutoCloseable {
      */
     public static Broker start(BrokerConfig config, Clock clock) throws IOException {
         config.remarks().forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
-        return start(config, BrokerThreads.start(config, clock));
+        return start(config, BrokerThreads.start(config, clock), List.of());
     }
 
-    /** The same on threads that are there; they end with the broker. */
-    static Broker start(BrokerConfig config, BrokerThreads threads) throws IOException {
-        Clock clock = threads.clock();
+    /** The same on given threads, which end with the broker, and with further features at the end of the list. */
+    static Broker start(BrokerConfig config, BrokerThreads threads, List<Function<StorageFeature, Feature>> further)
+            throws IOException {
         try {
-            LogLimiter noise = new LogLimiter(clock, "updates that changed nothing", LOG_PERIOD, LOG_LINES);
-            ConfigStore<LiveSettings> settings = config.inForce(FileOps.system(), noise);
-            Arrivals arrivals = new Arrivals();
-            BrokerConfig current = config.updated(settings.current());
-            BrokerFiles files = BrokerFiles.open(current, settings.live(), arrivals, threads.delaying(), clock);
-            try {
-                return new Broker(current, settings, threads, files, arrivals);
-            } catch (IOException | RuntimeException failure) {
-                files.close();
-                throw failure;
-            }
+            return new Broker(new LiveConfig(config, threads.clock()), threads, further);
+
         } catch (IOException | RuntimeException failure) {
             threads.end();
             throw failure;
@@ -336,7 +225,7 @@ public final class Broker implements AutoCloseable {
 
     /** The address that clients reach it by, {@code host:port}. */
     public String address() {
-        return config.address();
+        return config.get().address();
     }
 
     /** Where metrics and health are shown, {@code http://host:port}; empty when that is switched off. */
@@ -346,12 +235,16 @@ public final class Broker implements AutoCloseable {
 
     /** The entry for front ends other than remoting. Not part of the public API. */
     public BrokerCore core() {
-        return frontEnds;
+        return features.feature(FrontEndFeature.class);
+    }
+
+    Assembly features() {
+        return features;
     }
 
     /** Name of its group of brokers. */
     public String name() {
-        return config.get(BrokerKeys.BROKER_NAME);
+        return config.get().get(BrokerKeys.BROKER_NAME);
     }
 
     /**
@@ -392,8 +285,9 @@ public final class Broker implements AutoCloseable {
     private void sendAway(Duration grace) {
         CompletableFuture<Void> ended = server.stop(grace);
         // Older peers do not know that answer and are served as before, so pulls of theirs may be held.
-        Scheduler.Cancellation unused = threads.timer().schedule(grace, messaging.pulling()::releaseAll);
-        unused = threads.timer().schedule(grace, pop.service()::releaseAll);
+        Scheduler.Cancellation unused = threads.timer()
+                .schedule(grace, features.feature(PullFeature.class).pulling()::releaseAll);
+        unused = threads.timer().schedule(grace, features.feature(PopFeature.class)::releaseAll);
         ended.join();
     }
 
@@ -406,35 +300,21 @@ public final class Broker implements AutoCloseable {
             return new LeftBehind(Map.of(), 0, List.of());
         }
         threads.vitals().stopping();
-        replication.mode().handOver();
-        // Producers that have not heard of it yet are served until the end: some would not try another broker.
-        Farewell farewell = nameServers.leave();
-        members.noteLast(present());
-        if (config.get(ServerKeys.GRACEFUL)) {
-            sendAway(Duration.ofSeconds(config.get(ServerKeys.SHUTDOWN_SECONDS)));
+        StopReport report = new StopReport();
+        features.stop(StopStage.LEAVE, report);
+        if (config.get().get(ServerKeys.GRACEFUL)) {
+            sendAway(Duration.ofSeconds(config.get().get(ServerKeys.SHUTDOWN_SECONDS)));
         }
-        pop.service().publishOffsets();
-        replication.mode().finish(() -> clients.clients().size() > 0);
-        messaging.pulling().releaseAll();
-        pop.service().releaseAll();
-        frontEnds.stop();
+        features.stop(StopStage.FLUSH, report);
+        features.stop(StopStage.RELEASE, report);
+        features.stop(StopStage.DISCONNECT, report);
         server.close();
-        pop.service().publishOffsets();
-        arrivals.deliverTo();
         if (exporter != null) {
             exporter.close();
         }
-        replication.stop();
-        threads.endWork();
-        // The master delivers what waits in a slave.
-        long delayed = files.role().isMaster() ? files.delayed().waiting() : 0;
-        List<String> unfinished = new ArrayList<>(messaging.deferred().prepareStop());
-        unfinished.addAll(files.close());
-        replication.mode().closed();
-        messaging.deferred().close();
-        LeftBehind left = new LeftBehind(farewell.untold(), delayed, unfinished);
-        // Last, because a name that is being looked up can hold it up.
-        nameServers.close();
+        features.shutDown(report);
+        LeftBehind left = new LeftBehind(report.unnotified(), report.delayed(), report.problems());
+
         threads.end();
         LOG.info("broker stopped name=[{}] leftBehind=[{}]", name(), left.sentence());
         return left;

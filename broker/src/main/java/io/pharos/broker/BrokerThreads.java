@@ -14,6 +14,7 @@ import io.pharos.server.http.HttpEndpoint;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +112,18 @@ record BrokerThreads(
             LOG.warn("Prometheus exporter not started reason=[{}]", failure.getMessage());
             return null;
         }
+    }
+
+    void showBacklogs() {
+        metrics.waiting(Map.of(
+                "admin",
+                admin::backlog,
+                "creating",
+                creating::backlog,
+                "lookups",
+                lookups::backlog,
+                "reads",
+                reading::backlog));
     }
 
     /** Its threads are there while there is work. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
@@ -24,10 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Brokers of a test on loopback, and a client that speaks the protocol itself. */
 final class BrokerRig implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Further features of the brokers that are started. */
+    final List<Function<StorageFeature, Feature>> features = new ArrayList<>();
 
     private final EventLoop timer = new EventLoop("test-timer");
     private final RemotingClient client;
@@ -44,7 +50,7 @@ final class BrokerRig implements AutoCloseable {
     }
 
     Broker broker(BrokerConfig config, BrokerThreads threads) throws IOException {
-        Broker broker = Broker.start(config, threads);
+        Broker broker = Broker.start(config, threads, features);
         brokers.add(broker);
         return broker;
     }

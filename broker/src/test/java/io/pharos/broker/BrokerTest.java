@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.ClientCalls;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.ConsumerConnections;

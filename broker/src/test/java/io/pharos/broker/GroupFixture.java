@@ -29,17 +29,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The tables of a broker in a folder, and clients without sockets. */
-final class GroupFixture {
+public final class GroupFixture {
     private static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
-    final ManualClock clock = new ManualClock();
-    final Groups groups;
-    final Topics topics;
-    final QueueLocks locks =
+    public final ManualClock clock = new ManualClock();
+    public final Groups groups;
+    public final Topics topics;
+    public final QueueLocks locks =
             new QueueLocks(clock, topic -> new TopicConfig(topic, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
-    final Clients clients;
+    public final Clients clients;
 
-    GroupFixture(Path folder, boolean autoCreate) throws IOException {
+    public GroupFixture(Path folder, boolean autoCreate) throws IOException {
         groups = Groups.open(folder.resolve("subscriptionGroup.json"), autoCreate, FileOps.system(), clock);
         topics = Topics.open(
                 folder.resolve("topics.json"),
@@ -56,7 +56,7 @@ final class GroupFixture {
                 groups::isNotified);
     }
 
-    static Membership member(String group, Subscription... subscriptions) {
+    public static Membership member(String group, Subscription... subscriptions) {
         TreeMap<String, Subscription> byTopic = new TreeMap<>();
         for (Subscription subscription : subscriptions) {
             byTopic.put(subscription.topic(), subscription);
@@ -65,7 +65,7 @@ final class GroupFixture {
     }
 
     /** A client of that number joins a group over a connection of that number. */
-    void join(long client, Membership membership, int fingerprint, boolean isShort) {
+    public void join(long client, Membership membership, int fingerprint, boolean isShort) {
         TreeMap<String, Membership> groupsOf = new TreeMap<>();
         groupsOf.put(membership.group(), membership);
         HeartBeatBody body = new HeartBeatBody("client" + client, new TreeSet<>(), groupsOf, fingerprint, isShort);

@@ -7,6 +7,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.handler.TopicHandlers;
 import io.pharos.broker.send.SendHandlers;
+import io.pharos.broker.settings.internal.feature.SettingsFeature;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.protocol.broker.CleanUp;
@@ -86,7 +87,7 @@ class OperatorTest {
 
     @Test
     void aStartSaysThatMessagesAreRefusedAndHowToTakeThem() throws Exception {
-        try (LogLines log = new LogLines(Broker.class.getName())) {
+        try (LogLines log = new LogLines(SettingsFeature.class.getName())) {
             rig.broker(folder.resolve("in"), "brokerPermission", "6");
             assertThat(log.of("messages are refused")).isEmpty();
 

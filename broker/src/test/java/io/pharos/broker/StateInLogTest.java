@@ -3,8 +3,6 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.base.FileOps;
-import io.pharos.broker.config.BrokerConfig;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetTopicConfig;
@@ -12,13 +10,10 @@ import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.remoting.LogLimiter;
 import io.pharos.testkit.ManualClock;
-import io.pharos.testkit.ManualScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -124,7 +119,7 @@ class StateInLogTest {
 
     @Test
     void unchangedStateWritesNothing() throws Exception {
-        BrokerFiles files = open();
+        StoredFeatures files = open();
         files.topics().put(new TopicConfig("T", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
         files.offsets().commit("g", "T", 0, 0);
         files.offsets().note();
@@ -143,7 +138,7 @@ class StateInLogTest {
 
     @Test
     void creatingATopicAppendsOnlyThatTopic() throws Exception {
-        BrokerFiles files = open();
+        StoredFeatures files = open();
         files.topics()
                 .putAll(IntStream.range(0, 2_000)
                         .mapToObj(i -> new TopicConfig("T" + i, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()))
@@ -159,20 +154,8 @@ class StateInLogTest {
         assertThat(Files.readString(folder.resolve("config/topics.json"))).contains("\"One\"", "\"T1999\"");
     }
 
-    private BrokerFiles open() throws Exception {
-        ManualClock clock = new ManualClock();
-        BrokerConfig config = BrokerRig.config(folder);
-        LogLimiter noise = new LogLimiter(clock, "updates", Duration.ofSeconds(10), 20);
-        BrokerFiles files = BrokerFiles.open(
-                config,
-                config.inForce(FileOps.system(), noise).live(),
-                (topic, queueId, next) -> {},
-                new ManualScheduler(clock),
-                clock);
-        files.recover();
-        files.state().lead();
-        files.becomeMaster();
-        return files;
+    private StoredFeatures open() throws Exception {
+        return new StoredFeatures(folder, new ManualClock());
     }
 
     private static Map<Path, Object> contents(Path directory) throws IOException {

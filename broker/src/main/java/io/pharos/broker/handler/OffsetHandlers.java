@@ -79,7 +79,6 @@ public final class OffsetHandlers {
                 asked -> queues.isUnopened(asked.topic(), asked.queueId()),
                 (request, on) -> untilKnown(() -> CompletableFuture.completedFuture(offsetOf(request))));
         table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> untilKnown(() -> query.handle(request, on)))
-                .beyondRates(QueryConsumerOffset.SPEC)
                 .onEventLoop(
                         UpdateConsumerOffset.SPEC,
                         handingOver(

@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.internal.replication.ReplicaProof;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -35,10 +37,6 @@ import java.util.function.Supplier;
  * that is not the master relays them, and holds them while the master changes. Thread-safe.
  */
 public final class MasterGate implements Interceptor {
-    /** Sends and replies, send-back, end of a transaction, recall, queue locks, and the requests of pop. */
-    private static final Set<Integer> CODES = Set.of(
-            10, 310, 320, 324, 325, 36, 37, 370, 41, 42, 200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_151);
-
     /** Below a producer's timeout of 3 s, so that it learns the reason. */
     private static final long HOLD_NANOS = Duration.ofMillis(2_500).toNanos();
 
@@ -54,6 +52,9 @@ public final class MasterGate implements Interceptor {
     private final LongSupplier ownId;
     private final AtomicInteger waiting = new AtomicInteger();
     private final LongAdder relayed = new LongAdder();
+
+    /** The codes of the requests that it stands before. Only these may be relayed. */
+    private final Set<Integer> guarded = ConcurrentHashMap.newKeySet();
 
     // Owned by the thread.
     private final List<Held> held = new ArrayList<>();
@@ -76,25 +77,30 @@ public final class MasterGate implements Interceptor {
         this.ownId = ownId;
     }
 
+    /** Returns this gate as the role stage of a request. */
+    public Interceptor guard(RequestSpec<?> request) {
+        guarded.add(request.code());
+        return this;
+    }
+
     /**
-     * Guards the master's requests, and enters the handler of those that other replicas relay.
+     * Enters the handler of the requests that other replicas relay.
      *
      * @param admit throws unless the sender is the replica with an id; may block
      * @param dispatcher of the finished table
      */
     public void enter(RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<Dispatcher> dispatcher) {
-        CODES.forEach(code -> table.intercept(code, this));
+
         table.intercept(ReplicaProof.SPEC.code(), this::proveRelayConnection);
         table.on(thread, RelayRequest.SPEC, (request, exchange) -> {
-                    admit.accept(exchange, request.replica());
-                    if (!CODES.contains(request.command().code()) || !AddressList.isPeer(request.peer())) {
-                        throw new RequestFailed(ResponseCode.NO_PERMISSION, "this request cannot be relayed");
-                    }
-                    Connection client = new RelayedConnection(
-                            exchange.connection(), request.peer(), Set.copyOf(request.certificateNames()));
-                    return dispatcher.get().dispatch(client, request.command());
-                })
-                .beyondRates(RelayRequest.SPEC);
+            admit.accept(exchange, request.replica());
+            if (!guarded.contains(request.command().code()) || !AddressList.isPeer(request.peer())) {
+                throw new RequestFailed(ResponseCode.NO_PERMISSION, "this request cannot be relayed");
+            }
+            Connection client = new RelayedConnection(
+                    exchange.connection(), request.peer(), Set.copyOf(request.certificateNames()));
+            return dispatcher.get().dispatch(client, request.command());
+        });
     }
 
     /** Relayed requests have a connection of their own, which the master must recognize too. */

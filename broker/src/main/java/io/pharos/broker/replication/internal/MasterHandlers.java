@@ -56,7 +56,6 @@ public final class MasterHandlers {
     public void enter(RequestTable.Builder table, LongFunction<List<String>> members) {
         table.on(io, OpenReplication.SPEC, (request, exchange) -> open(request, exchange, members))
                 .onEventLoop(FetchLog.SPEC, this::fetch)
-                .beyondRates(FetchLog.SPEC)
                 .onEventLoop(FetchSnapshot.SPEC, this::snapshot)
                 .onEventLoop(FetchRecord.SPEC, this::record);
     }

@@ -2,7 +2,6 @@ package io.pharos.broker.replication.internal;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.internal.ReplicationKeys;
-import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -10,6 +9,7 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.server.access.AccessRules;
+import io.pharos.server.access.Plane;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.internal.PeerHosts;
 import java.net.InetAddress;
@@ -79,7 +79,7 @@ public final class SlaveAdmission {
         }
         boolean restricted = config.addresses(ServerKeys.BROKER_ALLOW) != null
                 || !config.names(ServerKeys.BROKER_CERTIFICATES).isEmpty();
-        if (!restricted && !rules.admits(PullMessage.SPEC, connection, exchange.command())) {
+        if (!restricted && !rules.admits(Plane.CLIENT, connection, exchange.command())) {
             refused(connection.host(), registered);
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,

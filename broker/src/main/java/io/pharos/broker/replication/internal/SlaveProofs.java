@@ -51,7 +51,7 @@ public final class SlaveProofs {
     }
 
     public void enter(RequestTable.Builder table) {
-        table.onEventLoop(ReplicaProof.SPEC, this::received).beyondRates(ReplicaProof.SPEC);
+        table.onEventLoop(ReplicaProof.SPEC, this::received);
     }
 
     private CompletionStage<Reply> received(ReplicaProof request, Exchange exchange) {

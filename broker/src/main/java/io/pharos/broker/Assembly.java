@@ -1,0 +1,231 @@
+package io.pharos.broker;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.feature.internal.StopReport;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.handler.Unsupported;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.request.internal.Pipeline;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Stage;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Dispatcher;
+import io.pharos.remoting.Interceptor;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RemotingObserver;
+import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.WorkerPool;
+import io.pharos.server.RemotingSetup;
+import io.pharos.server.access.AccessRules;
+import io.pharos.store.ArrivalListener;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects what the features contribute, and runs it: at startup in their order, at a stop in reverse. */
+final class Assembly implements Contributions {
+    private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
+
+    private final LiveConfig config;
+    private final StorageFeature storage;
+    private final BrokerThreads threads;
+    private final Arrivals arrivals;
+    private final Pipeline pipeline;
+    private final List<Feature> features = new ArrayList<>();
+    private final List<Consumer<BrokerMetrics>> metrics = new ArrayList<>();
+    private final Deque<Supplier<Map<String, String>>> runtimeInfo = new ArrayDeque<>();
+    private final List<ArrivalListener> arrivalListeners = new ArrayList<>();
+    private final List<Consumer<Connection>> closeListeners = new ArrayList<>();
+    private final List<Task> recoveries = new ArrayList<>();
+    private final List<Runnable> starts = new ArrayList<>();
+    private final Map<StopStage, Deque<Consumer<StopReport>>> stops = new EnumMap<>(StopStage.class);
+    private RemotingObserver observer;
+    private volatile @Nullable Dispatcher dispatcher;
+
+    /** Starts with the storage feature, which holds the state and the role of all others. */
+    Assembly(LiveConfig config, StorageFeature storage, AccessRules access, BrokerThreads threads, Arrivals arrivals) {
+        this.config = config;
+        this.storage = storage;
+        this.threads = threads;
+        this.arrivals = arrivals;
+        pipeline = new Pipeline(access);
+        observer = threads.metrics();
+        add(storage);
+    }
+
+    <F extends Feature> F add(F feature) {
+        features.add(feature);
+        feature.contribute(this);
+        return feature;
+    }
+
+    /** The feature of a type that was added. */
+    <F extends Feature> F feature(Class<F> type) {
+        return features.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Collection<RequestDescriptor<?>> descriptors() {
+        return pipeline.descriptors();
+    }
+
+    /** Restores the state and takes the configured role. Returns the server for the caller to start. */
+    RemotingServer.Builder recover(LogLimiter noise) throws IOException {
+        pipeline.handlers().otherwise(Unsupported::reason);
+        RequestTable table = pipeline.build();
+        dispatcher = new Dispatcher(table, noise);
+        for (Task recovery : recoveries) {
+            recovery.run();
+        }
+        arrivals.deliverTo(arrivalListeners.toArray(ArrivalListener[]::new));
+        return RemotingServer.builder(RemotingSetup.of(config.get()), table, threads.clock(), threads.timer())
+                .listener((connection, cause) -> closeListeners.forEach(listener -> listener.accept(connection)))
+                .observer(observer);
+    }
+
+    /** The port is open. */
+    void start() {
+        BrokerIdentity identity = config.get().identity();
+        BrokerMetrics shown = new BrokerMetrics(threads.metrics(), identity.cluster(), identity.name());
+        metrics.forEach(registration -> registration.accept(shown));
+        starts.forEach(Runnable::run);
+    }
+
+    /** Runs one stage of a stop. A feature that fails does not keep the others from storing their state. */
+    void stop(StopStage stage, StopReport report) {
+        for (Consumer<StopReport> task : stops.getOrDefault(stage, new ArrayDeque<>())) {
+            try {
+                task.accept(report);
+            } catch (RuntimeException failure) {
+                LOG.error("a step of the stop failed stage=[{}]", stage, failure);
+                report.problem("a step of the stop failed, see the log: " + failure);
+            }
+        }
+    }
+
+    /** Runs the stages that follow the closing of the ports. */
+    void shutDown(StopReport report) {
+        arrivals.deliverTo();
+        stop(StopStage.QUIESCE, report);
+        threads.endWork();
+        stop(StopStage.FINISH, report);
+        stop(StopStage.PERSIST, report);
+        stop(StopStage.CLOSE, report);
+    }
+
+    @Override
+    public RequestTable.Builder requests(RequestDescriptor<?>... descriptors) {
+        Stream.of(descriptors).forEach(pipeline::describe);
+        return pipeline.handlers();
+    }
+
+    @Override
+    public void stage(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> steps) {
+        pipeline.add(stage, steps);
+    }
+
+    @Override
+    public Supplier<Dispatcher> dispatcher() {
+        return () -> Objects.requireNonNull(dispatcher, "dispatcher");
+    }
+
+    @Override
+    public WorkerPool pool(Pool pool) {
+        return switch (pool) {
+            case ADMIN -> threads.admin();
+            case CREATING -> threads.creating();
+            case LOOKUPS -> threads.lookups();
+            case READING -> threads.reading();
+        };
+    }
+
+    @Override
+    public void state(StateComponent component) {
+        storage.state().register(component);
+    }
+
+    @Override
+    public void masterService(MasterService service) {
+        storage.role().register(service);
+    }
+
+    @Override
+    public void onConfigure(Consumer<BrokerConfig> listener) {
+        config.onChange(listener);
+    }
+
+    @Override
+    public void metrics(Consumer<BrokerMetrics> registration) {
+        metrics.add(registration);
+    }
+
+    @Override
+    public void runtimeInfo(Supplier<Map<String, String>> entries) {
+        runtimeInfo.push(entries);
+    }
+
+    @Override
+    public Supplier<Map<String, String>> collectedRuntimeInfo() {
+        return () -> {
+            Map<String, String> all = new HashMap<>();
+            runtimeInfo.forEach(entries -> all.putAll(entries.get()));
+            return all;
+        };
+    }
+
+    @Override
+    public void onArrival(ArrivalListener listener) {
+        arrivalListeners.add(listener);
+    }
+
+    @Override
+    public void onConnectionClosed(Consumer<Connection> listener) {
+        closeListeners.add(listener);
+    }
+
+    @Override
+    public void observe(RemotingObserver next) {
+        observer = observer.and(next);
+    }
+
+    @Override
+    public void onRecover(Task task) {
+        recoveries.add(task);
+    }
+
+    @Override
+    public void onStart(Runnable task) {
+        starts.add(task);
+    }
+
+    @Override
+    public void onStop(StopStage stage, Consumer<StopReport> task) {
+        stops.computeIfAbsent(stage, first -> new ArrayDeque<>()).push(task);
+    }
+}

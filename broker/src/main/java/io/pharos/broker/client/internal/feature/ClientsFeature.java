@@ -1,0 +1,216 @@
+package io.pharos.broker.client.internal.feature;
+
+import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.Away;
+import io.pharos.broker.client.ClientCalls;
+import io.pharos.broker.client.ClientSettings;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Leaving;
+import io.pharos.broker.client.MembersFile;
+import io.pharos.broker.client.QueueLocks;
+import io.pharos.broker.client.StuckQueues;
+import io.pharos.broker.client.internal.LockOwners;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.role.internal.Role;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.server.ServerMetrics;
+import io.pharos.server.config.ServerKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executor;
+
+/** Who is connected, which queues they lock, and which queues nobody pulls. {@link MembershipFeature} serves their requests. */
+public final class ClientsFeature implements Feature {
+    private static final Duration MEMBERS_PERIOD = Duration.ofSeconds(10);
+
+    /** What clients say of themselves may take up a third of the heap. */
+    private static final int HEAP_PART = 3;
+
+    /** Heap for each queue that is remembered: it takes up to a quarter of that. */
+    private static final int HEAP_PER_QUEUE = 2_048;
+
+    private final BrokerConfig config;
+    private final Role role;
+    private final Scheduler background;
+    private final QueueLocks locks;
+    private final LockOwners lockOwners;
+    private final ClientCalls calls;
+    private final Clients clients;
+    private final StuckQueues stuck;
+    private final MembersFile members;
+    private final GroupRules rules;
+    private final KnownNames names;
+
+    /**
+     * Creates the registry.
+     *
+     * @param creating creates groups on their first use
+     * @param caughtUp runs a task once all requests that had arrived were handled
+     */
+    public ClientsFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Topics topics,
+            Groups groups,
+            Executor creating,
+            Executor caughtUp) {
+        config = context.config().get();
+        Clock clock = context.clock();
+        role = storage.role();
+        background = context.background();
+        locks = new QueueLocks(clock, topics::find, config.get(BrokerKeys.RELEASE_LOCKS_ON_DISCONNECT));
+        lockOwners = new LockOwners(storage.state());
+        calls = new ClientCalls(clock);
+        clients = new Clients(
+                settings(config, context.memory()), clock, context.timer(), caughtUp, calls, locks, groups::isNotified);
+        Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
+        int queues = (int) Math.min(Integer.MAX_VALUE, context.memory().heapBytes() / HEAP_PER_QUEUE);
+        stuck = new StuckQueues(clients, queues, after, rules(groups, topics, role), clock);
+        members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
+        rules = new GroupRules(groups, clients, locks, creating, context.noise());
+        names = new KnownNames(topics, groups, clients, rules::exists);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(lockOwners);
+        if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
+            locks.logTo(lockOwners, role);
+            // For the locks that end without a request.
+            Scheduler.Cancellation unused = background.every(Duration.ofSeconds(1), () -> {
+                var unusedConfirmation = lockOwners.flush();
+            });
+        }
+        clients.expect(members.load());
+        broker.onConnectionClosed(clients::closed);
+        broker.metrics(metrics -> {
+            new ConnectionMetrics(metrics, clients).register();
+            metrics.gauge("pharos_clients", "Clients that are connected.", clients::size);
+            show(metrics.server());
+        });
+        broker.onStart(() -> {
+            background.every(stuck.period(), stuck::look);
+            background.every(MEMBERS_PERIOD, () -> members.note(this::present));
+        });
+        broker.onStop(StopStage.LEAVE, report -> members.noteLast(present()));
+    }
+
+    private List<Away> present() {
+        return clients.members(stuck.pulled());
+    }
+
+    public Clients registry() {
+        return clients;
+    }
+
+    public QueueLocks locks() {
+        return locks;
+    }
+
+    LockOwners lockOwners() {
+        return lockOwners;
+    }
+
+    public ClientCalls calls() {
+        return calls;
+    }
+
+    public StuckQueues stuck() {
+        return stuck;
+    }
+
+    /** What groups may do, and what their members subscribe to. */
+    public GroupRules rules() {
+        return rules;
+    }
+
+    public KnownNames names() {
+        return names;
+    }
+
+    private static ClientSettings settings(BrokerConfig config, MemoryBudget memory) {
+        return new ClientSettings(
+                Duration.ofMillis(config.get(ServerKeys.PROBE_AFTER_MILLIS)),
+                Duration.ofMillis(config.get(BrokerKeys.CONSUMER_LOST_AFTER_MILLIS)),
+                Duration.ofMillis(config.get(BrokerKeys.CHANNEL_EXPIRED_TIMEOUT)),
+                Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)),
+                ClientSettings.DEFAULT.window(),
+                Duration.ofSeconds(config.get(BrokerKeys.MANY_SILENT_SECONDS)),
+                config.get(BrokerKeys.REFUSE_DUPLICATE_CLIENT_IDS),
+                config.get(BrokerKeys.REFUSE_DIFFERENT_SUBSCRIPTIONS),
+                memory.heapBytes() / HEAP_PART);
+    }
+
+    private static StuckQueues.Rules rules(Groups groups, Topics topics, Role role) {
+        return new StuckQueues.Rules(
+                name -> {
+                    TopicConfig topic = topics.find(name);
+                    // Consumers send heartbeats to slaves too, but pull from the master.
+                    return topic == null || !role.isMaster() ? 0 : topic.readQueues();
+                },
+                (name, topic) -> {
+                    TopicConfig known = topics.find(topic);
+                    if (known != null && (known.permission() & Permission.READ) == 0) {
+                        return "the topic may not be read";
+                    }
+                    GroupConfig group = groups.find(name);
+                    boolean mayConsume = group != null && group.consumeEnable() && groups.mayRead(name, topic);
+                    return mayConsume ? null : "the group may not consume it";
+                });
+    }
+
+    public void show(ServerMetrics metrics) {
+        metrics.gauge(
+                "pharos_online_groups",
+                "Consumer groups with members.",
+                () -> clients.groups().size());
+        metrics.gauge(
+                "pharos_duplicate_client_ids",
+                "Client ids that two living connections use: their consumers get the same queues.",
+                clients::duplicates);
+        metrics.gauge("pharos_mixed_groups", "Groups whose members subscribe differently.", clients::mixedGroups);
+        metrics.gauges(
+                "pharos_passed_over_messages",
+                "Messages that the owner of their queue passed over though another member of the group wants them.",
+                List.of("consumer_group"),
+                all -> clients.groups().forEach((name, group) -> {
+                    if (group.passedOver() > 0) {
+                        all.call((double) group.passedOver(), name);
+                    }
+                }));
+        metrics.gauge("pharos_queue_locks", "Queues that a member has for itself.", locks::size);
+        metrics.gauge(
+                "pharos_stuck_queues",
+                "Queues that a group subscribes to and nobody pulls.",
+                () -> stuck.found().size());
+        metrics.counter("pharos_consumers_joined_total", "Members that came into a group.", calls::joins);
+        metrics.counters(
+                "pharos_consumers_left_total", "Members that left a group, by cause.", List.of("cause"), all -> {
+                    for (Leaving why : Leaving.values()) {
+                        all.call((double) calls.leaves(why), why.name().toLowerCase(Locale.ROOT));
+                    }
+                });
+        metrics.counter(
+                "pharos_consumer_notices_sent_total",
+                "Times that a member was told that others came or went.",
+                calls::notices);
+        metrics.counter(
+                "pharos_probes_sent_total", "Signs of life that silent clients were asked for.", calls::questions);
+        metrics.counter("pharos_probes_answered_total", "Signs of life that came when asked for.", calls::answers);
+    }
+}

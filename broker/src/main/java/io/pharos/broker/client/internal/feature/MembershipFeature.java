@@ -1,0 +1,98 @@
+package io.pharos.broker.client.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.client.ClientHandlers;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.CheckClientConfig;
+import io.pharos.protocol.broker.GetAllProducerInfo;
+import io.pharos.protocol.broker.GetConsumerConnectionList;
+import io.pharos.protocol.broker.GetConsumerListByGroup;
+import io.pharos.protocol.broker.GetProducerConnectionList;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.LockQueues;
+import io.pharos.protocol.broker.QuerySubscriptionByConsumer;
+import io.pharos.protocol.broker.UnregisterClient;
+import io.pharos.remoting.RequestTable;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The requests by which clients join and leave groups, and lock queues. */
+public record MembershipFeature(
+        FeatureContext context,
+        ClientsFeature clients,
+        Topics topics,
+        Groups groups,
+        NameServers nameServers,
+        Pulling pulling,
+        SqlFilters filters)
+        implements Feature {
+    @Override
+    public void contribute(Contributions broker) {
+        RequestTable.Builder table = broker.requests(
+                client(HeartBeat.SPEC, Action.SUB)
+                        .on(MembershipFeature::subscriptions)
+                        .onAnyReplica(),
+                client(UnregisterClient.SPEC, Action.SUB)
+                        .on(request -> Stream.ofNullable(request.consumerGroup())
+                                .map(Resource::group)
+                                .toList())
+                        .onAnyReplica(),
+                client(CheckClientConfig.SPEC, Action.SUB)
+                        .on(
+                                CheckClientConfig::group,
+                                request -> request.subscription() == null
+                                        ? null
+                                        : request.subscription().topic())
+                        .onAnyReplica(),
+                client(GetConsumerListByGroup.SPEC, Action.SUB)
+                        .onGroup(GetConsumerListByGroup::consumerGroup)
+                        .onAnyReplica(),
+                client(LockQueues.LOCK, Action.SUB)
+                        .on(MembershipFeature::queues)
+                        .relayed(),
+                client(LockQueues.UNLOCK, Action.SUB)
+                        .on(MembershipFeature::queues)
+                        .relayed(),
+                query(GetConsumerConnectionList.SPEC).onGroup(GetConsumerConnectionList::consumerGroup),
+                query(GetProducerConnectionList.SPEC),
+                query(GetAllProducerInfo.SPEC),
+                query(QuerySubscriptionByConsumer.SPEC)
+                        .on(QuerySubscriptionByConsumer::group, QuerySubscriptionByConsumer::topic));
+        GroupAdmission admission =
+                new GroupAdmission(groups, topics, broker.pool(Pool.CREATING), nameServers::announced);
+        new ClientHandlers(clients.registry(), clients.locks(), admission, clients.stuck(), pulling::subscribed)
+                .enter(table, broker.pool(Pool.ADMIN), filters, context.clock());
+        table.intercept(LockQueues.LOCK.code(), clients.lockOwners())
+                .intercept(LockQueues.UNLOCK.code(), clients.lockOwners());
+    }
+
+    private static List<Resource> subscriptions(HeartBeat request) {
+        return HeartBeatBody.decode(request.body().duplicate()).consumerGroups().values().stream()
+                .flatMap(member -> Stream.concat(
+                        Stream.of(Resource.group(member.group())),
+                        member.subscriptions().keySet().stream().map(Resource::topic)))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Resource> queues(LockQueues request) {
+        return Stream.concat(
+                        Stream.of(Resource.group(request.group())),
+                        request.queues().stream().map(queue -> Resource.topic(queue.topic())))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,82 @@
+package io.pharos.broker.delay.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.server;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.delay.DelayedMessages;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.replication.GetAllDelayOffset;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RequestTable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Messages with a delay level, which include the retries of pull consumers. */
+public final class DelaysFeature implements Feature, MasterService {
+    private final StorageFeature storage;
+    private final DelayedMessages delayed;
+    private final DrainHandlers drain;
+
+    public DelaysFeature(FeatureContext context, StorageFeature storage, Topics topics, Scheduler delaying)
+            throws IOException {
+        LiveConfig config = context.config();
+        this.storage = storage;
+        delayed = DelayedMessages.open(
+                storage.store(),
+                StoreSetup.delays(config.get()),
+                config.get().configFolder().resolve("delayOffset.json"),
+                topics::writeQueues,
+                context.clock(),
+                delaying);
+        drain = new DrainHandlers(config.permission(), delayed);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        delayed.logTo(storage.state(), storage.scheduler());
+        broker.masterService(this);
+        broker.onArrival(delayed);
+        RequestTable.Builder table = broker.requests(
+                operator(SkipDelayedMessages.SPEC, Action.UPDATE), server(GetAllDelayOffset.SPEC, Action.GET));
+        drain.enter(table);
+        table.onEventLoop(
+                GetAllDelayOffset.SPEC,
+                Handler.answering(
+                        (request, exchange) -> Reply.ok(delayed.progress().encode())));
+        broker.runtimeInfo(drain::stats);
+        broker.metrics(metrics ->
+                metrics.gauge("pharos_delayed_messages", "Messages that wait for their time.", delayed::waiting));
+        // The master delivers what waits on a slave.
+        broker.onStop(StopStage.FINISH, report -> report.delayed(storage.role().isMaster() ? delayed.waiting() : 0));
+    }
+
+    @Override
+    public void start() {
+        try {
+            delayed.settle();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public void stop() {
+        // Deliveries end with the scheduler.
+    }
+
+    public DelayedMessages messages() {
+        return delayed;
+    }
+}

@@ -1,0 +1,75 @@
+package io.pharos.broker.feature.internal;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Stage;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Dispatcher;
+import io.pharos.remoting.Interceptor;
+import io.pharos.remoting.RemotingObserver;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.WorkerPool;
+import io.pharos.store.ArrivalListener;
+import java.io.IOException;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Feature} adds to a broker. Callbacks run in the order of the features, and those of a stop in reverse. */
+public interface Contributions {
+    /** Work that may fail. */
+    @FunctionalInterface
+    interface Task {
+        void run() throws IOException;
+    }
+
+    /** Describes requests, and returns the table for their handlers. A broker with an undescribed handler does not start. */
+    RequestTable.Builder requests(RequestDescriptor<?>... descriptors);
+
+    /** Adds a step to a stage of the pipeline, for the requests for which the function returns one. */
+    void stage(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> steps);
+
+    /** Serves requests through the finished pipeline. Usable once the state is restored. */
+    Supplier<Dispatcher> dispatcher();
+
+    /** The bounded pool for a kind of blocking work. */
+    WorkerPool pool(Pool pool);
+
+    /** Adds state that every replica derives from the log. */
+    void state(StateComponent component);
+
+    /** Adds work that runs only while the broker is the master. */
+    void masterService(MasterService service);
+
+    /** Is called with the new configuration after each run-time update. */
+    void onConfigure(Consumer<BrokerConfig> listener);
+
+    /** Registers metrics, once the port is open. */
+    void metrics(Consumer<BrokerMetrics> registration);
+
+    /** Adds entries to the broker's runtime info. Later features are asked first, on a thread that may block. */
+    void runtimeInfo(Supplier<Map<String, String>> entries);
+
+    /** All entries of {@link #runtimeInfo}. */
+    Supplier<Map<String, String>> collectedRuntimeInfo();
+
+    /** Is told of messages that have become readable. */
+    void onArrival(ArrivalListener listener);
+
+    void onConnectionClosed(Consumer<Connection> listener);
+
+    void observe(RemotingObserver observer);
+
+    /** Runs before the port opens. The first such task restores the state. */
+    void onRecover(Task task);
+
+    /** Runs once the port is open. */
+    void onStart(Runnable task);
+
+    void onStop(StopStage stage, Consumer<StopReport> task);
+}

@@ -1,0 +1,24 @@
+package io.pharos.broker.feature.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.remoting.LogLimiter;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/**
+ * What every feature may use, whatever its subject.
+ *
+ * @param timer for short tasks: deadlines, long polls, probes
+ * @param background for periodic work that may write small files
+ * @param noise bounds the log lines that clients cause
+ */
+public record FeatureContext(
+        LiveConfig config, MemoryBudget memory, Scheduler timer, Scheduler background, LogLimiter noise, Clock clock) {
+    /** Runs tasks on the background thread. */
+    public Executor backgroundExecutor() {
+        return task -> background.schedule(Duration.ZERO, task);
+    }
+}

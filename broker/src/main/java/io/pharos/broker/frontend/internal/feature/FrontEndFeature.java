@@ -1,0 +1,184 @@
+package io.pharos.broker.frontend.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.registration.NameServerStatus;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Gate;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.internal.PortGuard;
+import io.pharos.server.AccessSetup;
+import io.pharos.server.RemotingSetup;
+import io.pharos.server.ServerMetrics;
+import io.pharos.server.access.Credentials;
+import io.pharos.server.access.Plane;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects front ends other than remoting to a broker. Thread-safe. */
+public final class FrontEndFeature implements Feature, BrokerCore {
+    private final Supplier<BrokerConfig> config;
+    private final Topics topics;
+    private final Groups groups;
+    private final ServerMetrics metrics;
+    private final Scheduler timer;
+    private final Clock clock;
+    private final AccessSetup access;
+    private final Clients clients;
+    private final ClusterClient cluster;
+    private final CompletableFuture<RemotingServer> server;
+    private final @Nullable Gate clientGate;
+    private volatile int grpcPort;
+    private volatile Runnable stopGrpc = () -> {};
+
+    /** {@code server} completes before any front end starts. */
+    public FrontEndFeature(
+            FeatureContext context,
+            Topics topics,
+            Groups groups,
+            Clients clients,
+            NameServers nameServers,
+            AccessSetup access,
+            CompletableFuture<RemotingServer> server,
+            ServerMetrics metrics) {
+        config = context.config();
+        timer = context.timer();
+        clock = context.clock();
+        this.topics = topics;
+        this.groups = groups;
+        this.access = access;
+        this.clients = clients;
+        this.server = server;
+        this.metrics = metrics;
+        clientGate = access.rules().gate(HeartBeat.SPEC, Plane.CLIENT);
+
+        cluster = new ClusterClient(
+                RemotingSetup.ofClient(config.get()),
+                () -> nameServers.status().stream()
+                        .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
+                        .map(NameServerStatus::address)
+                        .toList(),
+                access.peerCredential(),
+                clock,
+                timer);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.requests(query(GetGrpcEndpoint.SPEC).onTopic(GetGrpcEndpoint::topic))
+                .onEventLoop(
+                        GetGrpcEndpoint.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(grpcEndpoint(request.topic()).toExt())));
+        broker.onStop(StopStage.DISCONNECT, report -> {
+            stopGrpc.run();
+            cluster.close();
+        });
+    }
+
+    @Override
+    public CompletionStage<Reply> dispatch(Connection client, Command request) {
+        return server.join().serve(client, request);
+    }
+
+    @Override
+    public void checkAccess(Connection client, Command request) {
+        if (clientGate != null) {
+            String unused = clientGate.check(client, request);
+        }
+    }
+
+    @Override
+    public @Nullable Credential credential(String accessKey) {
+        Supplier<Credentials> credentials = access.credentials();
+        Credentials.Entry entry = credentials == null ? null : credentials.get().find(accessKey);
+        return entry == null ? null : entry.credential();
+    }
+
+    @Override
+    public void closed(Connection client) {
+        clients.closed(client);
+    }
+
+    @Override
+    public BrokerConfig config() {
+        return config.get();
+    }
+
+    @Override
+    public @Nullable TopicConfig topic(String name) {
+        return topics.find(name);
+    }
+
+    @Override
+    public @Nullable GroupConfig group(String name) {
+        return groups.find(name);
+    }
+
+    @Override
+    public ClusterClient cluster() {
+        return cluster;
+    }
+
+    @Override
+    public PortGuard portGuard() {
+        return server.join().portGuard();
+    }
+
+    @Override
+    public ServerMetrics metrics() {
+        return metrics;
+    }
+
+    @Override
+    public Clock clock() {
+        return clock;
+    }
+
+    @Override
+    public Scheduler timer() {
+        return timer;
+    }
+
+    @Override
+    public void serveGrpc(int port, Runnable stop) {
+        grpcPort = port;
+        stopGrpc = stop;
+    }
+
+    @Override
+    public GetGrpcEndpoint.Answer grpcEndpoint(String topic) {
+        TopicConfig known = topic(topic);
+        String host = config().get(BrokerKeys.GRPC_ADVERTISED_HOST);
+        int port = config().whole(BrokerKeys.GRPC_ADVERTISED_PORT);
+        return new GetGrpcEndpoint.Answer(
+                host.isBlank() ? config().get(BrokerKeys.BROKER_IP1) : host,
+                port == 0 || grpcPort == 0 ? grpcPort : port,
+                known == null ? "" : known.attributes().getOrDefault("message.type", ""));
+    }
+}

@@ -1,0 +1,46 @@
+package io.pharos.broker.group.internal.feature;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.table.internal.TableQuota;
+import java.io.IOException;
+
+/** The table of consumer groups. */
+public final class GroupsFeature implements Feature {
+    /** A group's JSON is larger than a topic's: 50,000 groups on the default heap. */
+    private static final int HEAP_PER_GROUP = 5_120;
+
+    private final LiveConfig config;
+    private final StateLog state;
+    private final Groups groups;
+
+    public GroupsFeature(FeatureContext context, StateLog state) throws IOException {
+        config = context.config();
+        this.state = state;
+        groups = Groups.open(
+                config.get().configFolder().resolve("subscriptionGroup.json"),
+                config.live().autoCreateSubscriptionGroup(),
+                FileOps.system(),
+                context.clock(),
+                new TableQuota(context.memory().heapBytes() / HEAP_PER_GROUP));
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        groups.logTo(state);
+        broker.onConfigure(next -> groups.autoCreate(config.live().autoCreateSubscriptionGroup()));
+        broker.metrics(metrics -> metrics.gauge(
+                "rocketmq_consumer_group_number",
+                "Configured consumer groups.",
+                () -> groups.all().size()));
+    }
+
+    public Groups table() {
+        return groups;
+    }
+}

@@ -1,0 +1,146 @@
+package io.pharos.broker.handler.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.delay.DelayedMessages;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.handler.Deletions;
+import io.pharos.broker.handler.GroupHandlers;
+import io.pharos.broker.handler.RelayHandlers;
+import io.pharos.broker.handler.RuntimeHandlers;
+import io.pharos.broker.handler.RuntimeInfo;
+import io.pharos.broker.handler.StoreHandlers;
+import io.pharos.broker.handler.TopicHandlers;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.CleanUp;
+import io.pharos.protocol.broker.CollectConsumerStatus;
+import io.pharos.protocol.broker.ConsumeMessageDirectly;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateGroups;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.CreateTopics;
+import io.pharos.protocol.broker.DeleteGroup;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.GetAllGroupConfig;
+import io.pharos.protocol.broker.GetAllTopicConfig;
+import io.pharos.protocol.broker.GetBrokerHaStatus;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.broker.GetConsumerRunningInfo;
+import io.pharos.protocol.broker.GetGroupConfig;
+import io.pharos.protocol.broker.GetSystemTopics;
+import io.pharos.protocol.broker.GetTopicConfig;
+import io.pharos.protocol.broker.GroupForbidden;
+import io.pharos.protocol.broker.QueryConsumeQueue;
+import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.WorkerPool;
+import io.pharos.server.access.AccessRules;
+import java.util.function.BooleanSupplier;
+
+/** The requests by which operators manage topics and groups, and inspect the broker and its clients. */
+public record AdministrationFeature(
+        FeatureContext context,
+        StorageFeature storage,
+        Topics topics,
+        Groups groups,
+        Offsets offsets,
+        DelayedMessages delayed,
+        Clients clients,
+        Pulling pulling,
+        Statistics statistics,
+        NameServers nameServers,
+        AccessRules access)
+        implements Feature {
+    @Override
+    public void contribute(Contributions broker) {
+        Deletions deletions = new Deletions(topics, groups, offsets, statistics, storage.store(), pulling::deleted);
+        ClientCreation creation = new ClientCreation(access);
+        WorkerPool admin = broker.pool(Pool.ADMIN);
+        new TopicHandlers(topics, deletions, nameServers::announced, creation.policy(CreateTopic.SPEC, "topics"))
+                .enter(topicRequests(broker), admin);
+        new GroupHandlers(groups, topics, deletions, offsets, clients, creation.policy(CreateGroup.SPEC, "groups"))
+                .enter(groupRequests(broker), admin);
+
+        RequestTable.Builder table = broker.requests(
+                query(QueryConsumeQueue.SPEC).onTopic(QueryConsumeQueue::topic),
+                query(GetBrokerHaStatus.SPEC),
+                operator(CleanUp.TOPICS, Action.UPDATE).onAnyReplica(),
+                operator(CleanUp.QUEUES, Action.UPDATE).onAnyReplica(),
+                operator(CleanUp.LOG, Action.UPDATE).onAnyReplica(),
+                operator(ConsumeMessageDirectly.SPEC, Action.SUB)
+                        .on(ConsumeMessageDirectly::consumerGroup, ConsumeMessageDirectly::topic)
+                        .onAnyReplica(),
+                query(GetConsumerRunningInfo.SPEC).onGroup(GetConsumerRunningInfo::consumerGroup),
+                query(CollectConsumerStatus.SPEC).on(CollectConsumerStatus::group, CollectConsumerStatus::topic),
+                query(GetBrokerRuntimeInfo.SPEC));
+        new StoreHandlers(storage.store(), topics, clients, deletions, storage.store()::deleteExpired)
+                .enter(table, admin);
+        new RelayHandlers(
+                        clients,
+                        storage.store(),
+                        topics,
+                        groups,
+                        context.config().get().identity())
+                .enter(table, admin);
+        RuntimeInfo runtime = new RuntimeInfo(statistics, storage.store(), admin, delayed::offsets, context.clock());
+        new RuntimeHandlers(runtime, broker.collectedRuntimeInfo()).enter(table, storage.afterCatchUp(admin));
+    }
+
+    private RequestTable.Builder topicRequests(Contributions broker) {
+        BooleanSupplier automatic = () -> context.config().live().autoCreateTopicEnable();
+        return broker.requests(
+                operator(CreateTopic.SPEC, Action.CREATE)
+                        .onTopic(request -> request.topic().name())
+                        .openToClientsWhile(automatic),
+                operator(CreateTopics.SPEC, Action.CREATE)
+                        .on(request -> request.topics().stream()
+                                .map(topic -> Resource.topic(topic.name()))
+                                .toList())
+                        .openToClientsWhile(automatic),
+                operator(DeleteTopicInBroker.SPEC, Action.DELETE).onTopic(DeleteTopicInBroker::topic),
+                client(GetAllTopicConfig.SPEC, Action.LIST)
+                        .onAll(Resource.Kind.TOPIC)
+                        .onAnyReplica(),
+                client(GetSystemTopics.SPEC, Action.LIST)
+                        .onAll(Resource.Kind.TOPIC)
+                        .onAnyReplica(),
+                query(GetTopicConfig.SPEC).onTopic(GetTopicConfig::topic));
+    }
+
+    private RequestTable.Builder groupRequests(Contributions broker) {
+        BooleanSupplier automatic = () -> context.config().live().autoCreateSubscriptionGroup();
+        return broker.requests(
+                operator(CreateGroup.SPEC, Action.CREATE)
+                        .onGroup(request -> request.group().name())
+                        .openToClientsWhile(automatic),
+                operator(CreateGroups.SPEC, Action.CREATE)
+                        .on(request -> request.groups().stream()
+                                .map(group -> Resource.group(group.name()))
+                                .toList())
+                        .openToClientsWhile(automatic),
+                operator(DeleteGroup.SPEC, Action.DELETE).onGroup(DeleteGroup::groupName),
+                // Without a new value it is a query.
+                operator(GroupForbidden.SPEC, Action.UPDATE)
+                        .on(GroupForbidden::group, GroupForbidden::topic)
+                        .onAnyReplica(),
+                client(GetAllGroupConfig.SPEC, Action.LIST)
+                        .onAll(Resource.Kind.GROUP)
+                        .onAnyReplica(),
+                query(GetGroupConfig.SPEC).onGroup(GetGroupConfig::group),
+                query(QueryTopicConsumeByWho.SPEC).onTopic(QueryTopicConsumeByWho::topic));
+    }
+}

@@ -1,0 +1,124 @@
+package io.pharos.broker.offset.internal.feature;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.Queues;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.route.TopicConfig;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Consumer lag by group and topic. A scrape fails after 4 s, so the time for disk reads is limited: after a start with very
+ * many queues, groups appear over several scrapes.
+ */
+record LagMetrics(
+        BrokerMetrics metrics, Topics topics, Groups groups, Offsets offsets, Queues storeQueues, Clock clock) {
+    private static final List<String> LABELS = List.of("topic", "consumer_group", "is_retry", "is_system");
+    private static final long OPEN_QUEUES_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** Limits of each gauge other than the lag in messages. */
+    private static final long DETAIL_NANOS = Duration.ofMillis(400).toNanos();
+
+    private static final int MAX_DETAIL_SERIES = 5_000;
+
+    /** A group's offsets in one queue: {@code committed <= pulled <= end}. Pop consumers may have acknowledged messages in between. */
+    private record Position(String topic, int queueId, long committed, long pulled, long end, long acknowledged) {}
+
+    void register() {
+        gauge(
+                "lag_messages",
+                "Messages that a group has not consumed yet.",
+                false,
+                queues -> queues.mapToLong(at -> Math.max(0, at.end - at.committed - at.acknowledged))
+                        .sum());
+        gauge(
+                "ready_messages",
+                "Messages that a group has not pulled yet.",
+                true,
+                queues -> queues.mapToLong(at -> at.end - at.pulled).sum());
+        gauge(
+                "inflight_messages",
+                "Messages that a group has pulled but not committed.",
+                true,
+                queues -> queues.mapToLong(at -> Math.max(0, at.pulled - at.committed - at.acknowledged))
+                        .sum());
+        gauge(
+                "lag_latency_milliseconds",
+                "Age of the oldest message that a group has not consumed.",
+                true,
+                queues -> queues.mapToLong(at -> ageMillis(at, at.committed))
+                        .max()
+                        .orElse(0));
+        gauge(
+                "queueing_latency_milliseconds",
+                "Age of the oldest message that a group has not pulled.",
+                true,
+                queues -> queues.mapToLong(at -> ageMillis(at, at.pulled)).max().orElse(0));
+    }
+
+    private void gauge(String name, String help, boolean isDetail, ToLongFunction<Stream<Position>> measure) {
+        metrics.gauges("rocketmq_consumer_" + name, help, LABELS, all -> {
+            long began = clock.monotonicNanos();
+            int series = 0;
+            for (String group : groups.all().keySet()) {
+                for (String topic : offsets.topicsOf(group)) {
+                    if (isDetail && (clock.monotonicNanos() - began > DETAIL_NANOS || ++series > MAX_DETAIL_SERIES)) {
+                        return;
+                    }
+                    TopicConfig config = topics.find(topic);
+                    if (config != null && (isOpened(config) || clock.monotonicNanos() - began < OPEN_QUEUES_NANOS)) {
+                        measure(group, config, measure)
+                                .ifPresent(value -> all.call(
+                                        (double) value,
+                                        topic,
+                                        group,
+                                        BrokerMetrics.isRetry(topic),
+                                        BrokerMetrics.isSystem(topics, topic, group)));
+                    }
+                }
+            }
+        });
+    }
+
+    /** Empty if a queue is unreadable, which must not fail the whole scrape. */
+    private OptionalLong measure(String group, TopicConfig topic, ToLongFunction<Stream<Position>> measure) {
+        try {
+            return OptionalLong.of(measure.applyAsLong(IntStream.range(0, topic.readQueues())
+                    .mapToObj(queueId -> position(group, topic.name(), queueId))));
+        } catch (UncheckedIOException unreadable) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private boolean isOpened(TopicConfig topic) {
+        return IntStream.range(0, topic.readQueues())
+                .noneMatch(queueId -> storeQueues.isUnopened(topic.name(), queueId));
+    }
+
+    private Position position(String group, String topic, int queueId) {
+        long committed = Math.max(offsets.find(group, topic, queueId).orElse(0), storeQueues.minOffset(topic, queueId));
+        long pulled =
+                Math.max(committed, offsets.findPulled(group, topic, queueId).orElse(0));
+        long end = storeQueues.maxOffset(topic, queueId);
+        return new Position(
+                topic,
+                queueId,
+                Math.min(committed, end),
+                Math.min(pulled, end),
+                end,
+                offsets.finishedAfter(group, topic, queueId, committed));
+    }
+
+    private long ageMillis(Position at, long offset) {
+        long stored = offset < at.end ? storeQueues.storeTime(at.topic, at.queueId, offset) : 0;
+        return stored > 0 ? Math.max(0, clock.wallMillis() - stored) : 0;
+    }
+}

@@ -1,0 +1,114 @@
+package io.pharos.broker.offset.internal.feature;
+
+import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopReport;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.Queues;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The table of consumer offsets. {@link ProgressFeature} serves its requests. */
+public final class OffsetsFeature implements Feature {
+    private static final Duration APPEND_PERIOD = Duration.ofMillis(100);
+
+    /** Includes the copies made while the table is written: 550,000 offsets on the default heap. */
+    private static final int HEAP_PER_OFFSET = 470;
+
+    private final LiveConfig config;
+    private final StorageFeature storage;
+    private final TopicsFeature topics;
+    private final Groups groups;
+    private final Scheduler background;
+    private final Clock clock;
+    private final StoreQueues queues;
+    private final Offsets offsets;
+    private Scheduler.@Nullable Cancellation maintenance;
+    private long maintenanceMillis;
+
+    public OffsetsFeature(FeatureContext context, StorageFeature storage, TopicsFeature topics, Groups groups)
+            throws IOException {
+        config = context.config();
+        background = context.background();
+        clock = context.clock();
+        this.storage = storage;
+        this.topics = topics;
+        this.groups = groups;
+        queues = new StoreQueues(
+                storage.store(), topics.table(), storage.store().fenced().isPresent());
+        offsets = Offsets.open(
+                config.get().configFolder().resolve("consumerOffset.json"),
+                FileOps.system(),
+                queues,
+                clock,
+                context.memory().heapBytes() / HEAP_PER_OFFSET);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        offsets.logTo(storage.state(), storage.role());
+        topics.onReplayedDeletion(topic -> offsets.replicated().forgetTopic(topic));
+        broker.onConfigure(next -> rescheduleMaintenance(next, false));
+        broker.metrics(metrics -> showLag(metrics, clock));
+        broker.onStart(() -> {
+            rescheduleMaintenance(config.get(), true);
+            background.every(APPEND_PERIOD, offsets::note);
+        });
+        broker.onStop(
+                StopStage.FINISH,
+                report -> write(report, () -> {
+                    offsets.maintain();
+                    offsets.note();
+                }));
+        broker.onStop(StopStage.PERSIST, report -> write(report, offsets::persist));
+    }
+
+    /** Registers the metrics of consumer lag, whose time limits use a clock. */
+    public void showLag(BrokerMetrics metrics, Clock limits) {
+        new LagMetrics(metrics, topics.table(), groups, offsets, queues, limits).register();
+    }
+
+    private synchronized void rescheduleMaintenance(BrokerConfig next, boolean starting) {
+        long millis = next.get(BrokerKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
+        if (maintenance == null ? !starting : millis == maintenanceMillis) {
+            return;
+        }
+        if (maintenance != null) {
+            maintenance.cancel();
+        }
+        maintenanceMillis = millis;
+        maintenance = background.every(Duration.ofMillis(millis), offsets::maintain);
+    }
+
+    private static void write(StopReport report, Contributions.Task task) {
+        try {
+            if (!report.haveSnapshotsFailed()) {
+                task.run();
+            }
+        } catch (IOException | UncheckedIOException failure) {
+            report.snapshotsFailed(failure);
+        }
+    }
+
+    public Offsets table() {
+        return offsets;
+    }
+
+    public Queues queues() {
+        return queues;
+    }
+}

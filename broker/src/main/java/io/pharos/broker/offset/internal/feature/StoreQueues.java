@@ -1,0 +1,91 @@
+package io.pharos.broker.offset.internal.feature;
+
+import io.pharos.broker.offset.Queues;
+import io.pharos.broker.takeover.internal.BatchTopics;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Queues as topics define them and the store fills them. Thread-safe. */
+public final class StoreQueues implements Queues {
+    private final MessageStore store;
+    private final Topics topics;
+
+    private final boolean replica;
+
+    public StoreQueues(MessageStore store, Topics topics) {
+        this(store, topics, false);
+    }
+
+    /** A replica fetches what a crash has cost it, so no consumer offset of an earlier run covers lost messages. */
+    public StoreQueues(MessageStore store, Topics topics, boolean replica) {
+        this.replica = replica;
+        this.store = store;
+        this.topics = topics;
+    }
+
+    @FunctionalInterface
+    private interface Reading<T> {
+        T from(MessageStore store) throws IOException;
+    }
+
+    @Override
+    public boolean isUnopened(String topic, int queueId) {
+        return store.isUnopened(topic, queueId);
+    }
+
+    @Override
+    public long minOffset(String topic, int queueId) {
+        return read(from -> from.minOffset(topic, queueId));
+    }
+
+    @Override
+    public long maxOffset(String topic, int queueId) {
+        return read(from -> from.maxOffset(topic, queueId));
+    }
+
+    @Override
+    public long endAtStart(String topic, int queueId) {
+        return replica ? Long.MAX_VALUE : read(from -> from.endAtStart(topic, queueId));
+    }
+
+    @Override
+    public boolean exists(String topic, int queueId) {
+        TopicConfig config = topics.find(topic);
+        boolean configured = config != null
+                && queueId >= 0
+                && queueId < Math.max(config.readQueues(), config.writeQueues())
+                && !BatchTopics.isProtected(config, store);
+        return configured || store.hasQueue(topic, queueId);
+    }
+
+    @Override
+    public long offsetByTime(String topic, int queueId, long millis, boolean lower) {
+        return read(from -> from.offsetByTime(topic, queueId, millis, lower));
+    }
+
+    @Override
+    public long storeTime(String topic, int queueId, long offset) {
+        return read(from -> from.storeTime(topic, queueId, offset));
+    }
+
+    @Override
+    public long earliestTime(String topic, int queueId) {
+        return read(from -> from.storeTime(topic, queueId, from.minOffset(topic, queueId)));
+    }
+
+    @Override
+    public boolean isInMemory(String topic, int queueId, long offset) {
+        return read(from -> from.isInMemory(topic, queueId, offset));
+    }
+
+    private <T> T read(Reading<T> reading) {
+        try {
+            return reading.from(store);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException("the store cannot be read", unreadable);
+        }
+    }
+}

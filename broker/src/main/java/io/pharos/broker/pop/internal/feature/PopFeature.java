@@ -1,0 +1,288 @@
+package io.pharos.broker.pop.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+
+import io.pharos.base.EventLoop;
+import io.pharos.base.FileOps;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.PopProgress;
+import io.pharos.broker.pop.internal.AssignmentHandlers;
+import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.pop.internal.PopHandlers;
+import io.pharos.broker.pop.internal.PopRules;
+import io.pharos.broker.pop.internal.PopService;
+import io.pharos.broker.pop.internal.RequestModes;
+import io.pharos.broker.pull.PullRules;
+import io.pharos.broker.pull.internal.feature.PullFeature;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.send.Retrying;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.BatchAck;
+import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.GetAllRequestModes;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PollingInfo;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.broker.PopReceipt;
+import io.pharos.protocol.broker.QueryAssignment;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.MessageStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Pop consumption, and the request modes and assignments that lead to it. */
+public final class PopFeature implements Feature, PopRules, PopProgress {
+    /** A lease takes 28 to 42 bytes. One group may hold half of all: a million on the default heap. */
+    private static final int HEAP_PER_LEASE = 120;
+
+    private static final int HEAP_PER_QUEUE = 2_048;
+    private static final int HEAP_PER_POLL = 4_096;
+
+    private final Supplier<BrokerConfig> config;
+    private final MessageStore store;
+    private final Topics topics;
+    private final Groups groups;
+    private final Offsets offsets;
+    private final ClientsFeature clients;
+    private final PullRules pullRules;
+    private final Retrying retrying;
+    private final Statistics statistics;
+    private final ClusterClient cluster;
+    private final Threads threads;
+    private final PopService service;
+    private final RequestModes modes;
+
+    /**
+     * The threads that it runs on.
+     *
+     * @param popping serves pops that were woken
+     */
+    public record Threads(EventLoop popping, Executor reading, Executor lookups, Executor creating) {}
+
+    public PopFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Topics topics,
+            Groups groups,
+            Offsets offsets,
+            ClientsFeature clients,
+            PullFeature pull,
+            Retrying retrying,
+            Statistics statistics,
+            ClusterClient cluster,
+            Threads threads) {
+        config = context.config();
+        store = storage.store();
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+        this.clients = clients;
+        pullRules = pull.pulling().rules();
+        this.retrying = retrying;
+        this.statistics = statistics;
+        this.cluster = cluster;
+        this.threads = threads;
+        long heap = context.memory().heapBytes();
+        PopService.Limits limits = new PopService.Limits(
+                heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL));
+        service = new PopService(
+                store,
+                storage.state(),
+                offsets,
+                this,
+                new PopService.Setup(
+                        context.clock(),
+                        threads.popping,
+                        threads.popping,
+                        threads.reading,
+                        pull.filters(),
+                        limits,
+                        context.noise()));
+        modes = new RequestModes(
+                config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(service.component());
+        broker.state(modes);
+        broker.masterService(service);
+        broker.onArrival(service);
+        enterRequests(broker);
+
+        // A group may move between pull and pop, so the earlier features ask pop about it.
+        offsets.follow(this);
+        clients.rules().poppedLastBy(service::poppedLast);
+        clients.stuck().exempt(service::isPopping);
+        retrying.countPopRetriesBy((group, record) ->
+                service.retries(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset()));
+
+        broker.metrics(metrics -> {
+            metrics.server()
+                    .gauge(
+                            "pharos_pop_unacknowledged_messages",
+                            "Popped messages without an ack.",
+                            service::unacknowledged);
+            metrics.server().gauge("pharos_held_pops", "Pops that wait for messages.", service::waitingPolls);
+        });
+        broker.onStop(StopStage.FLUSH, report -> service.publishOffsets());
+        broker.onStop(StopStage.RELEASE, report -> service.releaseAll());
+        broker.onStop(StopStage.QUIESCE, report -> service.publishOffsets());
+    }
+
+    private void enterRequests(Contributions broker) {
+        RequestTable.Builder table = broker.requests(
+                client(PopMessage.SPEC, Action.SUB)
+                        .on(PopMessage::group, PopMessage::topic)
+                        .relayed(),
+                client(AckMessage.SPEC, Action.SUB)
+                        .on(AckMessage::group, AckMessage::topic)
+                        .relayed(),
+                client(BatchAck.SPEC, Action.SUB).on(PopFeature::resources).relayed(),
+                client(ChangeInvisibleTime.SPEC, Action.SUB)
+                        .on(
+                                change -> change.delivery().group(),
+                                change -> change.delivery().topic())
+                        .relayed(),
+                client(PopNotification.SPEC, Action.SUB)
+                        .on(PopNotification::group, PopNotification::topic)
+                        .relayed(),
+                client(PollingInfo.SPEC, Action.GET)
+                        .on(PollingInfo::group, PollingInfo::topic)
+                        .relayed(),
+                client(PeekMessage.SPEC, Action.SUB)
+                        .on(PeekMessage::group, PeekMessage::topic)
+                        .relayed(),
+                client(QueryAssignment.SPEC, Action.SUB)
+                        .on(QueryAssignment::group, QueryAssignment::topic)
+                        .onAnyReplica(),
+                operator(SetRequestMode.SPEC, Action.UPDATE).on(SetRequestMode::group, SetRequestMode::topic),
+                client(GetAllRequestModes.SPEC, Action.LIST)
+                        .onAll(Resource.Kind.GROUP, Resource.Kind.TOPIC)
+                        .onAnyReplica());
+        new PopHandlers(service, statistics).enter(table, threads.reading);
+        new AssignmentHandlers(
+                        modes,
+                        clients.names(),
+                        clients.registry(),
+                        cluster::route,
+                        () -> new AssignmentHandlers.Defaults(
+                                config.get()
+                                        .get(BrokerKeys.DEFAULT_MESSAGE_REQUEST_MODE)
+                                        .equals("POP"),
+                                config.get().whole(BrokerKeys.DEFAULT_POP_SHARE_QUEUE_NUM),
+                                config.get().get(BrokerKeys.SERVER_LOAD_BALANCER_ENABLE)))
+                .enter(table, broker.pool(Pool.ADMIN));
+    }
+
+    private static List<Resource> resources(BatchAck request) {
+        return request.entries().stream()
+                .flatMap(entry -> Stream.of(Resource.group(entry.group()), Resource.topic(entry.topic())))
+                .distinct()
+                .toList();
+    }
+
+    /** Ends all waiting pops. */
+    public void releaseAll() {
+        service.releaseAll();
+    }
+
+    @Override
+    public long finishedAfter(String group, String topic, int queueId, long consumerOffset) {
+        return service.acknowledgedAfter(group, topic, queueId, consumerOffset);
+    }
+
+    @Override
+    public void offsetsReset(String group, String topic) {
+        service.offsetsReset(group, topic);
+    }
+
+    @Override
+    public void offsetCommitted(String group, String topic, int queueId, long offset) {
+        service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
+    }
+
+    @Override
+    public void forget(String group, @Nullable String topic) {
+        try {
+            service.forget(group, topic).join();
+            if (topic == null) {
+                modes.deleteGroup(group).join();
+            }
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof RequestFailed refusal ? refusal : failure;
+        }
+    }
+
+    @Override
+    public List<GroupQueue> queues(String group, String topic, int queueId) {
+        TopicConfig known = pullRules.checkReadable(group, topic, queueId < 0 ? null : queueId, store);
+        if (!clients.rules().exists(group)) {
+            throw new RequestFailed(
+                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                    "subscription group[" + Quoted.bounded(group) + "] does not exist; create it first");
+        }
+        List<GroupQueue> queues = new ArrayList<>(known.readQueues());
+        // Stored messages stay readable when their topic shrinks.
+        for (int id = 0; id < known.readQueues() || store.hasQueue(topic, id); id++) {
+            queues.add(new GroupQueue(group, topic, id));
+        }
+        // Resent dead letters, and retries that Apache RocketMQ left in a store that was taken over.
+        for (int flag = 1; flag <= 2; flag++) {
+            String retries = PopReceipt.storedTopic(group, topic, flag);
+            if (topics.find(retries) != null && !groups.contains(retries.substring(Names.RETRY.length()))) {
+                queues.add(new GroupQueue(group, retries, 0));
+            }
+        }
+        return queues;
+    }
+
+    @Override
+    public boolean readsYoungQueuesWhole() {
+        return config.get().get(BrokerKeys.INIT_POP_OFFSET_BY_CHECK_MSG_IN_MEM);
+    }
+
+    @Override
+    public int maxRetries(String group) {
+        return clients.rules().of(group).maxTimes();
+    }
+
+    @Override
+    public CompletionStage<?> deadLetter(String group, long physicalOffset, String host) {
+        SendBack request = new SendBack(physicalOffset, group, -1, null, null, false, null);
+        return CompletableFuture.supplyAsync(
+                        () -> retrying.sendBack(request, host, threads.creating()), threads.lookups())
+                .thenCompose(Function.identity());
+    }
+}

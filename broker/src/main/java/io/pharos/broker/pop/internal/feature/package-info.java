@@ -1,0 +1,5 @@
+/** Plugs pop consumption into a broker. */
+@NullMarked
+package io.pharos.broker.pop.internal.feature;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,130 @@
+package io.pharos.broker.pull.internal.feature;
+
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.StuckQueues;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.pull.Progress;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.QueueName;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What pulls say of offsets, and what offsets say to pulls. Nothing is kept of a group that is not there: whoever pulls may
+ * make up as many names as he likes. Thread-safe.
+ */
+final class PulledOffsets implements Progress {
+    private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
+
+    private final Offsets offsets;
+    private final Clients clients;
+    private final StuckQueues stuck;
+    private final LogLimiter noise;
+    private final Predicate<String> groups;
+
+    /**
+     * Works on a table.
+     *
+     * @param clients see who asks for what
+     * @param stuck sees which queues are pulled
+     * @param noise bounds the log lines of commits that came with pulls and were refused
+     * @param groups whether there is a group
+     */
+    PulledOffsets(Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter noise, Predicate<String> groups) {
+        this.offsets = offsets;
+        this.clients = clients;
+        this.stuck = stuck;
+        this.noise = noise;
+        this.groups = groups;
+    }
+
+    @Override
+    public void asked(String group, String topic, int queueId, long connectionId) {
+        clients.checkNotRefused(connectionId);
+        clients.asked(group, topic, queueId, connectionId);
+    }
+
+    @Override
+    public void refused(String group, String topic, int queueId, long connectionId, String remark) {
+        stuck.refused(group, topic, queueId, connectionId, remark);
+    }
+
+    @Override
+    public OptionalLong find(String group, String topic, int queueId) {
+        return offsets.find(group, topic, queueId);
+    }
+
+    @Override
+    public void resume(String group, String topic, int queueId, long offset) {
+        offsets.resume(group, topic, queueId, offset);
+    }
+
+    @Override
+    public OptionalLong findReset(String group, String topic, int queueId) {
+        return offsets.findReset(group, topic, queueId);
+    }
+
+    @Override
+    public void endReset(String group, String topic, int queueId) {
+        offsets.followReset(group, topic, queueId);
+    }
+
+    @Override
+    public void seek(String group, String topic, int queueId, long offset) {
+        offsets.seek(group, topic, queueId, offset);
+    }
+
+    @Override
+    public boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
+        long groupOffset = find(group, topic, queueId).orElse(0);
+        return clients.positions().isStalePull(group, new QueueName(topic, queueId), connectionId, offset, groupOffset);
+    }
+
+    @Override
+    public void commit(String group, String topic, int queueId, long offset) {
+        store(group, topic, queueId, offset, true);
+    }
+
+    @Override
+    public void commit(String group, String topic, int queueId, long offset, long connectionId) {
+        boolean isProgress = clients.positions().committed(group, new QueueName(topic, queueId), connectionId, offset);
+        store(group, topic, queueId, offset, !isProgress);
+    }
+
+    private void store(String group, String topic, int queueId, long offset, boolean mayRewind) {
+        try {
+            if (!groups.test(group)) {
+                throw new RequestFailed(
+                        ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                        "there is no such group yet; a heartbeat creates it, or mqadmin updateSubGroup");
+            }
+            offsets.commit(group, topic, queueId, offset, mayRewind);
+        } catch (RequestFailed refusal) {
+            // The pull itself is answered all the same: its client has no place for this refusal.
+            if (noise.allows()) {
+                LOG.warn(
+                        "commit of a pull refused group=[{}] topic=[{}] queue=[{}] offset=[{}] reason=[{}]",
+                        Quoted.bounded(group),
+                        Quoted.bounded(topic),
+                        queueId,
+                        offset,
+                        refusal.remark());
+            }
+        }
+    }
+
+    @Override
+    public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
+        if (groups.test(group)) {
+            offsets.pulled(group, topic, queueId, from, next);
+            long groupOffset = find(group, topic, queueId).orElse(0);
+            clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
+            stuck.pulled(group, topic, queueId, connectionId);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.pharos.broker.registration.internal.feature;
+
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.registration.BrokerState;
+import io.pharos.broker.registration.Farewell;
+import io.pharos.broker.registration.NameLookup;
+import io.pharos.broker.registration.NameServerCalls;
+import io.pharos.broker.registration.NameServerStatus;
+import io.pharos.broker.registration.Registrar;
+import io.pharos.broker.registration.RegistrarSettings;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.DataVersion;
+import io.pharos.remoting.RemotingClient;
+import io.pharos.remoting.RequestTable;
+import io.pharos.remoting.WorkerPool;
+import io.pharos.server.RemotingSetup;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The broker's dealings with its name servers, with the threads and connections that they need. Thread-safe. */
+public final class NameServers implements AutoCloseable {
+    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration ANNOUNCED = Duration.ofSeconds(2);
+    private static final int LOOKUPS = 16;
+
+    /** A name that nobody answers for holds up only a few others. */
+    private static final int LOOKUP_THREADS = 4;
+
+    private final NameServerCalls calls = new NameServerCalls();
+    private final EventLoop loop;
+    private final WorkerPool lookups;
+    private final RemotingClient client;
+    private final Registrar registrar;
+    private List<String> addresses;
+    private boolean started;
+    private volatile long epoch;
+    private final boolean severalBehindAName;
+
+    /**
+     * Registers nowhere before {@link #announce}.
+     *
+     * @param state what is announced; must not block
+     * @param orderTopics is given the name servers' table of ordered topics; must not block
+     * @param credential that the broker signs with at present; null for none
+     */
+    public NameServers(
+            BrokerConfig config,
+            Supplier<BrokerState> state,
+            Consumer<SortedMap<String, String>> orderTopics,
+            @Nullable Supplier<Credential> credential,
+            Scheduler timer,
+            Clock clock)
+            throws IOException {
+        addresses = config.list(BrokerKeys.NAMESRV_ADDR);
+        severalBehindAName = config.get(BrokerKeys.FETCH_NAME_SRV_ADDR_BY_DNS_LOOKUP);
+        client = new RemotingClient(
+                "registrar",
+                RemotingSetup.ofClient(config),
+                calls.enterInto(RequestTable.builder()).build(),
+                List.of(calls),
+                clock,
+                timer);
+        // After what may fail.
+        loop = new EventLoop("registrar");
+        lookups = new WorkerPool("lookup", LOOKUP_THREADS, LOOKUPS);
+        registrar = new Registrar(
+                config.identity(),
+                settings(config).signedWith(credential),
+                () -> inEpoch(state.get()),
+                orderTopics,
+                calls,
+                new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
+    }
+
+    public static RegistrarSettings settings(BrokerConfig config) {
+        RegistrarSettings.Size size = RegistrarSettings.DEFAULT.size();
+        return RegistrarSettings.DEFAULT
+                .withSize(config.get(BrokerKeys.ENABLE_SINGLE_TOPIC_REGISTER) ? size.withoutParts() : size)
+                .withRhythm(
+                        Duration.ofMillis(config.get(BrokerKeys.REGISTER_NAME_SERVER_PERIOD)),
+                        RegistrarSettings.DEFAULT.heartbeat())
+                .withTimeout(Duration.ofMillis(config.get(BrokerKeys.REGISTER_BROKER_TIMEOUT_MILLS)));
+    }
+
+    /** Answers what name servers send to the broker's own port. */
+    public void enter(RequestTable.Builder table) {
+        calls.enterIntoServer(table);
+    }
+
+    /** Applies the keys that can change at run time. */
+    public synchronized void configure(BrokerConfig config) {
+        RegistrarSettings timing = settings(config);
+        String zone = config.get(BrokerKeys.ZONE_NAME);
+        registrar.configure(
+                config.identity(), zone.isBlank() ? null : zone, timing.period(), timing.registrationTimeout());
+        List<String> previous = addresses;
+        addresses = config.list(BrokerKeys.NAMESRV_ADDR);
+        if (!started || addresses.equals(previous)) {
+            return;
+        }
+        if (severalBehindAName) {
+            registrar.startBehind(addresses);
+        } else {
+            registrar.nameServers(addresses);
+        }
+    }
+
+    /** Name servers refuse a master whose state version is below that of the one they have. */
+    private BrokerState inEpoch(BrokerState state) {
+        TopicTable table = state.topics();
+        DataVersion version = table.dataVersion();
+        return new BrokerState(
+                new TopicTable(
+                        new DataVersion(epoch, version.timestamp(), version.counter()), table.topics(), table.others()),
+                state.permission());
+    }
+
+    /** Registers in a role. The first call starts the registration. */
+    public synchronized void announce(
+            long brokerId, long masterEpoch, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
+        epoch = masterEpoch;
+        registrar.role(brokerId, haAddress, responses);
+        var unused = announced();
+        if (!started) {
+            start();
+        }
+    }
+
+    private void start() {
+        started = true;
+        if (severalBehindAName) {
+            registrar.startBehind(addresses);
+        } else {
+            registrar.start(addresses);
+        }
+    }
+
+    /** A topic was changed. */
+    public void changed(String topic) {
+        registrar.changed(topic);
+    }
+
+    /** The broker's permission has changed. */
+    public void changed() {
+        registrar.changed();
+    }
+
+    /**
+     * Completes when the name servers know of all changes up to now; one that does not answer is not waited for long. Who
+     * creates a topic looks for its route next.
+     */
+    public CompletionStage<@Nullable Void> announced() {
+        return registrar.announced(ANNOUNCED);
+    }
+
+    /** How the broker stands with each of them. */
+    public List<NameServerStatus> status() {
+        return registrar.status();
+    }
+
+    /** Takes leave of all, waiting a few seconds at most. */
+    public Farewell leave() {
+        return registrar.unregister(FAREWELL).join();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        client.close();
+        lookups.close();
+    }
+}

@@ -1,0 +1,98 @@
+package io.pharos.broker.registration.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.server;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.registration.BrokerState;
+import io.pharos.broker.registration.NameServerStatus;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.settings.internal.ServicePermission;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.namesrv.NotifyMinBrokerIdChange;
+import io.pharos.server.AccessSetup;
+import io.pharos.store.MessageStore;
+import io.pharos.store.StoreRefused;
+import java.io.IOException;
+import java.util.List;
+
+/** Registers the broker's topics with the name servers. Replication says in which role. */
+public final class RegistrationFeature implements Feature {
+    private final ServicePermission permission;
+    private final Topics topics;
+    private final Scheduler timer;
+    private final RoutePermission routePermission;
+    private final NameServers nameServers;
+    private volatile int registeredPermission;
+
+    public RegistrationFeature(FeatureContext context, MessageStore store, Topics topics, AccessSetup access)
+            throws IOException {
+        LiveConfig config = context.config();
+        timer = context.timer();
+        permission = config.permission();
+        this.topics = topics;
+        registeredPermission = permission.announced();
+        routePermission = new RoutePermission(
+                permission::announced,
+                () -> store.refusal()
+                        .filter(refusal -> refusal.reason() != StoreRefused.Reason.CLOSED)
+                        .isPresent());
+        nameServers = new NameServers(
+                config.get(),
+                () -> new BrokerState(topics.table(), routePermission.current()),
+                new OrderedTopics(topics, context.backgroundExecutor()),
+                access.peerCredential(),
+                timer,
+                context.clock());
+        nameServers.configure(config.get());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        nameServers.enter(broker.requests(server(NotifyMinBrokerIdChange.SPEC, Action.UPDATE)));
+        broker.onConfigure(this::configure);
+        broker.metrics(this::show);
+        broker.onStart(() -> {
+            topics.onChange(nameServers::changed);
+            routePermission.watch(timer, nameServers::changed);
+        });
+        // Producers that have not heard of it yet are served until the end: some would not try another broker.
+        broker.onStop(
+                StopStage.LEAVE, report -> report.unnotified(nameServers.leave().untold()));
+        broker.onStop(StopStage.CLOSE, report -> nameServers.close());
+    }
+
+    private void configure(BrokerConfig next) {
+        nameServers.configure(next);
+        if (permission.announced() != registeredPermission) {
+            registeredPermission = permission.announced();
+            nameServers.changed();
+        }
+    }
+
+    private void show(BrokerMetrics metrics) {
+        metrics.server()
+                .gauges(
+                        "pharos_name_servers",
+                        "Name servers, by whether they have this broker.",
+                        List.of("registered"),
+                        all -> {
+                            List<NameServerStatus> status = nameServers.status();
+                            long registered = status.stream()
+                                    .filter(NameServerStatus::registered)
+                                    .count();
+                            all.call((double) registered, "true");
+                            all.call((double) (status.size() - registered), "false");
+                        });
+    }
+
+    public NameServers nameServers() {
+        return nameServers;
+    }
+}

@@ -1,0 +1,109 @@
+package io.pharos.broker.send.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.delay.WaitingRoom;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.send.HostShares;
+import io.pharos.broker.send.ReplyHandlers;
+import io.pharos.broker.send.Retrying;
+import io.pharos.broker.send.SendHandlers;
+import io.pharos.broker.send.SendSettings;
+import io.pharos.broker.send.Sending;
+import io.pharos.broker.send.Writability;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.timer.internal.feature.TimersFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.MessageStore;
+import java.time.Duration;
+
+/** Sends, replies, and the messages that consumers send back. */
+public final class SendFeature implements Feature {
+    /** Topics that the messages of one host may create: a tenth of what there may be. */
+    private static final int MAX_TOPICS_PER_HOST = 25_000;
+
+    private final Clients clients;
+    private final LogLimiter noise;
+    private final Clock clock;
+    private final Retrying retrying;
+    private final Sending sending;
+
+    public SendFeature(
+            FeatureContext context,
+            MessageStore store,
+            Topics topics,
+            ClientsFeature clients,
+            TransactionsFeature transactions,
+            TimersFeature timers,
+            Statistics statistics) {
+        LiveConfig config = context.config();
+        noise = context.noise();
+        clock = context.clock();
+        this.clients = clients.registry();
+        SendSettings settings = settings(config.get());
+        Duration grace = Duration.ofSeconds(config.get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
+        Writability writability = new Writability(
+                config.get().get(BrokerKeys.BROKER_NAME),
+                config.permission()::enforced,
+                topic -> topics.becameReadOnlyWithin(topic, grace));
+        HostShares newTopics = new HostShares("topics", MAX_TOPICS_PER_HOST, "mqadmin updateTopic");
+        retrying = new Retrying(store, topics, clients.rules(), writability, settings, statistics, newTopics);
+        sending = new Sending(
+                store,
+                topics,
+                writability,
+                retrying,
+                settings,
+                new Sending.Surroundings(clock, () -> config.live().maxMessageSize(), statistics, newTopics));
+        sending.deferTo(new Deferrals(transactions, timers));
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        RequestTable.Builder table = broker.requests(
+                describe(SendMessage.LONG),
+                describe(SendMessage.SHORT),
+                describe(SendMessage.BATCH),
+                describe(SendMessage.REPLY),
+                describe(SendMessage.REPLY_SHORT),
+                client(SendBack.SPEC, Action.SUB).onGroup(SendBack::group).relayed());
+        new SendHandlers(sending, retrying).enter(table, broker.pool(Pool.CREATING), broker.pool(Pool.LOOKUPS), noise);
+        new ReplyHandlers(sending, clients::connectionOf, clock).enter(table, broker.pool(Pool.CREATING));
+        broker.onConfigure(next -> sending.configure(settings(next)));
+    }
+
+    private static RequestDescriptor<SendMessage> describe(RequestSpec<SendMessage> spec) {
+        return client(spec, Action.PUB).onTopic(SendMessage::topic).relayed();
+    }
+
+    private static SendSettings settings(BrokerConfig config) {
+        return new SendSettings(
+                config.get(BrokerKeys.BROKER_CLUSTER_NAME),
+                config.get(BrokerKeys.REGION_ID),
+                config.get(BrokerKeys.TRACE_ON),
+                config.host(),
+                new WaitingRoom(StoreSetup.delays(config)));
+    }
+
+    public Retrying retrying() {
+        return retrying;
+    }
+}

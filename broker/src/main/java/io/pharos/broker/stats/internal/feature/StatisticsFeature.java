@@ -1,0 +1,47 @@
+package io.pharos.broker.stats.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.handler.StatsHandlers;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.ViewBrokerStatsData;
+
+/** Counts the messages of topics and groups. */
+public final class StatisticsFeature implements Feature {
+    /** The counters of groups in topics may take up a seventh of the heap. */
+    private static final int HEAP_PER_COUNTED_GROUP = 8_192;
+
+    private final Topics topics;
+    private final Scheduler timer;
+    private final Statistics statistics;
+
+    public StatisticsFeature(FeatureContext context, Topics topics, Groups groups) {
+        timer = context.timer();
+        this.topics = topics;
+        statistics = new Statistics(
+                new Statistics.Names(
+                        context.config().get().get(BrokerKeys.BROKER_CLUSTER_NAME), groups::contains, topics::isSystem),
+                context.clock(),
+                context.memory().heapBytes() / HEAP_PER_COUNTED_GROUP);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        new StatsHandlers(statistics).enter(broker.requests(query(ViewBrokerStatsData.SPEC)), broker.pool(Pool.ADMIN));
+        broker.observe(statistics.sendTimes());
+        broker.metrics(metrics -> new MessageMetrics(metrics, statistics, topics).register());
+        broker.onStart(() -> statistics.start(timer));
+    }
+
+    public Statistics statistics() {
+        return statistics;
+    }
+}

@@ -1,0 +1,5 @@
+/** Plugs statistics into a broker. */
+@NullMarked
+package io.pharos.broker.stats.internal.feature;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.pharos.broker.timer.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.feature.internal.StopReport;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.metrics.internal.TopicMetrics;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.settings.internal.ServicePermission;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.takeover.internal.ApacheTimers;
+import io.pharos.broker.timer.internal.TimerDelivery;
+import io.pharos.broker.timer.internal.TimerHandlers;
+import io.pharos.broker.timer.internal.TimerSettings;
+import io.pharos.broker.timer.internal.TimerTable;
+import io.pharos.broker.timer.internal.Timers;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.route.Permission;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Timed messages and their recall. */
+public final class TimersFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(TimersFeature.class);
+
+    private final ServicePermission permission;
+    private final StorageFeature storage;
+    private final Scheduler timer;
+    private final Clock clock;
+    private final TimerMetrics metrics;
+    private final TimerTable pending;
+    private final Timers timers;
+    private final TimerDelivery delivery;
+    private volatile TimerSettings settings;
+
+    public TimersFeature(FeatureContext context, StorageFeature storage, Topics topics, Executor lookups) {
+        LiveConfig config = context.config();
+        timer = context.timer();
+        clock = context.clock();
+        permission = config.permission();
+        this.storage = storage;
+        settings = settingsOf(config.get());
+        metrics = new TimerMetrics(new TopicMetrics(config.get(), topics));
+        LogLimiter noise = new LogLimiter(clock, "timed messages", Duration.ofSeconds(10), 20);
+        MessageStore store = storage.store();
+        Parking parking = new Parking(store, topics);
+        pending = new TimerTable(
+                store.settings().root().resolve("timers"),
+                TimersFeature::startMerge,
+                visitor -> ApacheTimers.replay(store, visitor),
+                noise);
+        timers = new Timers(pending, parking, storage.state(), () -> settings, lookups, clock);
+        delivery = new TimerDelivery(pending, parking, storage.state(), () -> settings, metrics::delivered, noise);
+    }
+
+    private static TimerSettings settingsOf(BrokerConfig config) {
+        return new TimerSettings(
+                config.get(BrokerKeys.BROKER_NAME),
+                config.get(BrokerKeys.TIMER_WHEEL_ENABLE),
+                config.get(BrokerKeys.TIMER_STOP_DEQUEUE),
+                config.get(BrokerKeys.TIMER_MAX_DELAY_SEC),
+                config.get(BrokerKeys.RECALL_MESSAGE_ENABLE));
+    }
+
+    /** Merges are rare, run one at a time, and end soon after the timer table is closed. */
+    private static void startMerge(Runnable merge) {
+        Thread thread = new Thread(merge, "timer-merge");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(pending);
+        broker.masterService(delivery);
+        pending.onAdded(storage.scheduler().add("timers", delivery)::wakeAt);
+        RequestTable.Builder table = broker.requests(
+                client(RecallMessage.SPEC, Action.PUB)
+                        .onTopic(RecallMessage::topic)
+                        .relayed(),
+                operator(ListTimers.SPEC, Action.GET).onAnyReplica(),
+                operator(RemoveTimers.SPEC, Action.UPDATE));
+        new TimerHandlers(timers, () -> (permission.announced() & Permission.WRITE) != 0)
+                .enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
+        broker.onConfigure(next -> settings = settingsOf(next));
+        broker.metrics(shown -> metrics.register(shown, timer, pending::countByTopic, this::latenessMillis));
+        broker.runtimeInfo(this::runtimeInfo);
+        broker.onStop(StopStage.FINISH, this::finish);
+        broker.onStop(StopStage.CLOSE, report -> close());
+    }
+
+    private long latenessMillis() {
+        return delivery.latenessMillis(clock.wallMillis());
+    }
+
+    private Map<String, String> runtimeInfo() {
+        Map<String, String> entries = new HashMap<>(metrics.rates());
+        entries.put("timerCongestNum", Long.toString(pending.size()));
+        entries.put("timerReadBehind", Long.toString(TimeUnit.MILLISECONDS.toSeconds(latenessMillis())));
+        return entries;
+    }
+
+    /** Stores a timed message, or cancels the one that it names. */
+    public CompletableFuture<Appended> schedule(Message message, long dueMillis, boolean wait) {
+        if (Timers.isCancellation(message)) {
+            return timers.cancel(message, dueMillis);
+        }
+        CompletableFuture<Appended> stored = timers.schedule(message, dueMillis, wait);
+        metrics.scheduled(message.topic(), dueMillis - clock.wallMillis());
+        return stored;
+    }
+
+    public Timers timers() {
+        return timers;
+    }
+
+    /** Leaves the store ready for Apache RocketMQ, or says what only Pharos can deliver. */
+    private void finish(StopReport report) {
+        if (!storage.role().isMaster()) {
+            return;
+        }
+        storage.storeFinalProgress("timers", () -> {
+            if (pending.size() == 0) {
+                ApacheTimers.retire(storage.store(), clock.wallMillis());
+            }
+        });
+        if (pending.size() > 0) {
+            report.problem(
+                    pending.size() + " timed messages wait for its next start; Apache RocketMQ cannot deliver them,"
+                            + " so run 'pharos drain --handover' before you hand it this store");
+        }
+    }
+
+    private void close() {
+        try {
+            pending.close();
+        } catch (IOException failure) {
+            LOG.warn("timer files not closed reason=[{}]", failure.toString());
+        }
+    }
+}

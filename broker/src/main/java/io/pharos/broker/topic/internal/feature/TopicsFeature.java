@@ -1,0 +1,92 @@
+package io.pharos.broker.topic.internal.feature;
+
+import io.pharos.base.FileOps;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.LiveSettings;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.table.internal.TableQuota;
+import io.pharos.broker.topic.TopicSettings;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.Quoted;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The table of topics. */
+public final class TopicsFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicsFeature.class);
+
+    /** Includes the encoded table and the registration: 100,000 topics on the default heap, which a name server accepts. */
+    private static final int HEAP_PER_TOPIC = 2_560;
+
+    private final LiveConfig config;
+    private final StorageFeature storage;
+    private final Topics topics;
+    private final List<Consumer<String>> replayedDeletions = new CopyOnWriteArrayList<>();
+
+    public TopicsFeature(FeatureContext context, StorageFeature storage) throws IOException {
+        config = context.config();
+        this.storage = storage;
+        topics = Topics.open(
+                config.get().configFolder().resolve("topics.json"),
+                settings(config.get(), config.live()),
+                FileOps.system(),
+                context.clock(),
+                new TableQuota(context.memory().heapBytes() / HEAP_PER_TOPIC));
+    }
+
+    private static TopicSettings settings(BrokerConfig config, LiveSettings live) {
+        boolean traced = config.get(BrokerKeys.TRACE_TOPIC_ENABLE);
+        return new TopicSettings(
+                config.get(BrokerKeys.BROKER_CLUSTER_NAME),
+                config.get(BrokerKeys.BROKER_NAME),
+                live.autoCreateTopicEnable(),
+                config.whole(BrokerKeys.DEFAULT_TOPIC_QUEUE_NUMS),
+                config.get(BrokerKeys.CLUSTER_TOPIC_ENABLE),
+                config.get(BrokerKeys.BROKER_TOPIC_ENABLE),
+                traced ? config.get(BrokerKeys.MSG_TRACE_TOPIC_NAME) : "",
+                StoreSetup.delays(config).count());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        topics.logTo(storage.state(), this::deleted);
+        broker.onConfigure(next -> topics.autoCreate(config.live().autoCreateTopicEnable()));
+        broker.metrics(metrics -> metrics.gauge(
+                "rocketmq_topic_number", "Topics.", () -> topics.all().size()));
+    }
+
+    /** Adds a listener for the deletions that no request on this broker completes: on a slave, in a replay, or after a timeout. */
+    public void onReplayedDeletion(Consumer<String> listener) {
+        replayedDeletions.add(listener);
+    }
+
+    /** A master deletes the queues where it serves the request, so that the state thread does not wait for the disk. */
+    private void deleted(String topic, long offset) {
+        storage.state().topicDeleted(topic, offset);
+        if (topics.claimDeletion(topic) && storage.role().isMaster()) {
+            return;
+        }
+        replayedDeletions.forEach(listener -> listener.accept(topic));
+        if (storage.store().begun(topic) < offset) {
+            try {
+                storage.store().deleteQueuesBefore(topic, offset);
+            } catch (IOException failure) {
+                LOG.error("queues of a deleted topic remain topic=[{}]", Quoted.bounded(topic), failure);
+            }
+        }
+    }
+
+    public Topics table() {
+        return topics;
+    }
+}

@@ -1,0 +1,204 @@
+package io.pharos.broker.transaction.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.delay.WaitingRoom;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.metrics.internal.TopicMetrics;
+import io.pharos.broker.offset.Commit;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.schedule.internal.WorkLoop;
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.takeover.internal.ApacheTransactions;
+import io.pharos.broker.timer.internal.Timers;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.transaction.internal.Decision;
+import io.pharos.broker.transaction.internal.DiscardedTransactions;
+import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.broker.transaction.internal.TransactionChecker;
+import io.pharos.broker.transaction.internal.TransactionChecks;
+import io.pharos.broker.transaction.internal.TransactionHandlers;
+import io.pharos.broker.transaction.internal.TransactionSettings;
+import io.pharos.broker.transaction.internal.TransactionTable;
+import io.pharos.broker.transaction.internal.Transactions;
+import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.ResumeCheckHalfMessage;
+import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestTable;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjDoubleConsumer;
+import java.util.function.ObjLongConsumer;
+
+/** Half messages, their decisions and the checks of undecided ones. */
+public final class TransactionsFeature implements Feature {
+    /** Includes the copies made for a snapshot: 130,000 open transactions on the default heap. */
+    private static final int HEAP_PER_TRANSACTION = 2_048;
+
+    private final StorageFeature storage;
+    private final Topics topics;
+    private final Offsets offsets;
+    private final Timers timers;
+    private final WaitingRoom levels;
+    private final int maxOpen;
+    private final LogLimiter noise;
+    private final TopicMetrics metrics;
+    private final Map<Decision, ObjLongConsumer<String>> decisions;
+    private final ObjDoubleConsumer<String> durations;
+    private final TransactionTable open;
+    private final DiscardedTransactions discarded;
+    private final Transactions transactions;
+    private final TransactionChecks checks;
+    private volatile TransactionSettings settings;
+
+    public TransactionsFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Topics topics,
+            Offsets offsets,
+            Clients clients,
+            Timers timers,
+            Executor lookups) {
+        BrokerConfig config = context.config().get();
+        this.storage = storage;
+        this.topics = topics;
+        this.offsets = offsets;
+        this.timers = timers;
+        levels = new WaitingRoom(StoreSetup.delays(config));
+        maxOpen = (int) (context.memory().heapBytes() / HEAP_PER_TRANSACTION);
+        settings = settingsOf(config, maxOpen);
+        noise = new LogLimiter(context.clock(), "transactions", Duration.ofSeconds(10), 20);
+        // Source of names and buckets: Apache RocketMQ's BrokerMetricsManager.
+        metrics = new TopicMetrics(config, topics);
+        decisions = Map.of(
+                Decision.COMMIT, metrics.counter("rocketmq_commit_messages_total", "Committed transactions."),
+                Decision.ROLLBACK, metrics.counter("rocketmq_rollback_messages_total", "Rolled back transactions."),
+                Decision.DISCARD,
+                        metrics.counter(
+                                "pharos_discarded_transactions_total",
+                                "Transactions that no producer decided in time."));
+        durations = metrics.histogram(
+                "rocketmq_finish_message_latency",
+                "Milliseconds from a half message to its decision.",
+                1,
+                5,
+                10,
+                100,
+                1_000,
+                5_000,
+                60_000,
+                600_000,
+                3_600_000);
+        MessageStore store = storage.store();
+        open = new TransactionTable(store, visitor -> ApacheTransactions.replay(store, visitor));
+        discarded = new DiscardedTransactions(() -> oldestHalf(store));
+        transactions = new Transactions(
+                open,
+                discarded,
+                new Parking(store, topics),
+                storage.state(),
+                new Transactions.Context(() -> settings, this::delayed, lookups, this::ended, context.clock()));
+        TransactionChecker checker =
+                TransactionHandlers.checker(config.get(BrokerKeys.BROKER_NAME), clients::nextProducer);
+        checks = new TransactionChecks(open, transactions, checker, storage.state(), topics, this::storeOffset, noise);
+    }
+
+    private static TransactionSettings settingsOf(BrokerConfig config, int maxOpen) {
+        return new TransactionSettings(
+                !config.get(BrokerKeys.REJECT_TRANSACTION_MESSAGE),
+                config.get(BrokerKeys.TRANSACTION_TIME_OUT),
+                config.get(BrokerKeys.TRANSACTION_CHECK_INTERVAL),
+                config.whole(BrokerKeys.TRANSACTION_CHECK_MAX),
+                TimeUnit.HOURS.toMillis(config.get(BrokerKeys.FILE_RESERVED_TIME)),
+                maxOpen);
+    }
+
+    private static long oldestHalf(MessageStore store) {
+        try {
+            return store.minOffset(HalfMessages.TOPIC, 0);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        // A transaction that is being discarded must always be in one of these two. Timers precede both, and are read
+        // after them, so that a drain never misses a commit that starts a timer.
+        broker.state(discarded);
+        broker.state(open);
+        broker.runtimeInfo(() -> Map.of("pharosOpenTransactions", Integer.toString(open.size())));
+        broker.masterService(checks);
+        WorkLoop.Handle unused = storage.scheduler().add("transactions", checks);
+        RequestTable.Builder table = broker.requests(
+                client(EndTransaction.SPEC, Action.PUB)
+                        .onTopic(EndTransaction::topic)
+                        .relayed(),
+                query(ListTransactions.SPEC).onTopic(ListTransactions::topic),
+                operator(ResumeCheckHalfMessage.SPEC, Action.UPDATE).onAll(Resource.Kind.TOPIC),
+                operator(ResolveTransaction.SPEC, Action.UPDATE).onAll(Resource.Kind.TOPIC));
+        new TransactionHandlers(transactions, noise).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
+        broker.onConfigure(next -> settings = settingsOf(next, maxOpen));
+        broker.metrics(shown -> {
+            metrics.register(shown);
+            shown.gauges(
+                    "rocketmq_half_messages",
+                    "Open transactions.",
+                    List.of("topic"),
+                    all -> open.countByTopic().forEach((topic, count) -> all.call(count.doubleValue(), topic)));
+        });
+        broker.onStop(StopStage.FINISH, report -> {
+            if (storage.role().isMaster()) {
+                storage.storeFinalProgress("transactions", checks::report);
+            }
+        });
+    }
+
+    public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
+        timers.checkNotCancellation(message);
+        return transactions.prepare(message, producerGroup, wait);
+    }
+
+    private void ended(String topic, Decision decision, long ageMillis) {
+        Objects.requireNonNull(decisions.get(decision)).accept(topic, 1);
+        durations.accept(topic, (double) ageMillis);
+    }
+
+    /** The delay of a transactional message starts at its commit. */
+    private Message delayed(Message committed) {
+        return levels.isDelayed(committed.properties()) ? levels.enter(committed) : timers.parkIfTimed(committed);
+    }
+
+    private void storeOffset(String topic, long offset) {
+        if (offset > offsets.find(HalfMessages.GROUP, topic, 0).orElse(0)) {
+            TopicConfig unusedTopic = topics.createForRetry(topic, 1);
+            Commit unused = offsets.commit(HalfMessages.GROUP, topic, 0, offset);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.protocol.broker.BrokerRequests;
+import io.pharos.protocol.broker.CheckTransactionState;
+import io.pharos.protocol.broker.GetConsumerStatus;
+import io.pharos.protocol.broker.NotifyConsumerIdsChanged;
+import io.pharos.protocol.broker.PushReply;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.server.access.Plane;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the descriptors of a running broker say. Changing one of these lists changes who may do what. */
+class RequestDescriptorsTest {
+    @TempDir
+    private static Path folder;
+
+    private static Collection<RequestDescriptor<?>> descriptors;
+
+    @BeforeAll
+    static void read() throws Exception {
+        try (BrokerRig rig = new BrokerRig()) {
+            descriptors = rig.broker(folder).features().descriptors();
+        }
+    }
+
+    private static List<Integer> codes(Predicate<RequestDescriptor<?>> which) {
+        return descriptors.stream()
+                .filter(which)
+                .map(request -> request.spec().code())
+                .toList();
+    }
+
+    @Test
+    void everyRequestThatABrokerAnswersHasADescriptor() {
+        Set<RequestSpec<?>> sentToClients = Set.of(
+                NotifyConsumerIdsChanged.SPEC, GetConsumerStatus.SPEC, PushReply.SPEC, CheckTransactionState.SPEC);
+
+        assertThat(codes(request -> true))
+                .containsAll(BrokerRequests.ALL.stream()
+                        .filter(spec -> !sentToClients.contains(spec))
+                        .map(RequestSpec::code)
+                        .toList());
+    }
+
+    @Test
+    void requestsOfApacheClientsAreOnTheClientPlane() {
+        assertThat(codes(request -> request.plane() == Plane.CLIENT))
+                .contains(10, 11, 12, 14, 15, 29, 30, 31, 32, 33, 34, 35, 36, 38, 41, 42, 46, 310, 320, 325, 361);
+    }
+
+    @Test
+    void changesThatConcernOthersAreOnTheOperatorPlane() {
+        // docs/compatibility.md has the same list.
+        assertThat(codes(request -> request.plane() == Plane.OPERATOR))
+                .containsExactly(
+                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 401, 31_040, 31_051,
+                        31_052, 31_053);
+    }
+
+    @Test
+    void requestsOfOtherServersAreOnTheBrokerPlane() {
+        assertThat(codes(request -> request.plane() == Plane.BROKER))
+                .containsExactly(43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089);
+    }
+
+    @Test
+    void sendsLocksAndPopAreRelayed() {
+        assertThat(codes(request -> request.servedBy() == RequestDescriptor.ServedBy.MASTER_VIA_RELAY))
+                .containsExactly(
+                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 200_050, 200_051, 200_052, 200_053, 200_054,
+                        200_055, 200_151);
+    }
+
+    @Test
+    void onlyRequestsWhoseRefusalWouldDoHarmEscapeRateLimits() {
+        assertThat(codes(request -> !request.rateLimited())).containsExactly(14, 31_081, 31_083, 31_089);
+    }
+}

@@ -1,0 +1,105 @@
+package io.pharos.broker;
+
+import io.pharos.base.Clock;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopReport;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.group.internal.feature.GroupsFeature;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.offset.internal.feature.OffsetsFeature;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.MessageStore;
+import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.ManualScheduler;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The features that keep tables on the disk, as a master without a port and without periodic work. */
+final class StoredFeatures {
+    private final Assembly assembly;
+    private final BrokerThreads threads;
+    private final StorageFeature storage;
+    private final TopicsFeature topics;
+    private final GroupsFeature groups;
+    private final OffsetsFeature offsets;
+
+    StoredFeatures(Path folder, ManualClock clock) throws Exception {
+        LiveConfig config = new LiveConfig(BrokerRig.config(folder), clock);
+        ManualScheduler never = new ManualScheduler(clock);
+        FeatureContext context = context(config, never, clock);
+        Arrivals arrivals = new Arrivals();
+        threads = BrokerThreads.start(config.get(), clock);
+        storage = new StorageFeature(config, arrivals, never, never, clock);
+        assembly = new Assembly(
+                config, storage, Broker.access(config.get(), never, clock).rules(), threads, arrivals);
+        topics = assembly.add(new TopicsFeature(context, storage));
+        groups = assembly.add(new GroupsFeature(context, storage.state()));
+        offsets = assembly.add(new OffsetsFeature(context, storage, topics, groups.table()));
+        assembly.recover(context.noise());
+        storage.state().lead();
+        storage.becomeMaster();
+    }
+
+    static FeatureContext context(LiveConfig config, Scheduler scheduler, Clock clock) {
+        return new FeatureContext(
+                config,
+                MemoryBudget.ofHeap(),
+                scheduler,
+                scheduler,
+                new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20),
+                clock);
+    }
+
+    /** Adds a feature after the recovery, and runs its periodic work. */
+    <F extends Feature> F start(F feature) {
+        assembly.add(feature);
+        assembly.start();
+        return feature;
+    }
+
+    StorageFeature storage() {
+        return storage;
+    }
+
+    MessageStore store() {
+        return storage.store();
+    }
+
+    StateLog state() {
+        return storage.state();
+    }
+
+    Topics topics() {
+        return topics.table();
+    }
+
+    Groups groups() {
+        return groups.table();
+    }
+
+    Offsets offsets() {
+        return offsets.table();
+    }
+
+    void showLag(BrokerMetrics metrics, Clock clock) {
+        offsets.showLag(metrics, clock);
+    }
+
+    /** Returns the problems of the stop. */
+    List<String> close() {
+        StopReport report = new StopReport();
+        assembly.shutDown(report);
+        threads.end();
+        return report.problems();
+    }
+}
