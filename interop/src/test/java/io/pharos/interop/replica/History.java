@@ -1,7 +1,6 @@
 package io.pharos.interop.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.client.PharosClient;
@@ -17,16 +16,12 @@ import io.pharos.interop.replica.Inspector.Position;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 
 /**
  * Sends and consumes numbered messages with the Pharos client, and records what was acknowledged and read. A body is
@@ -55,15 +50,8 @@ final class History implements AutoCloseable {
     private final Producer producer;
     private final List<Thread> senders = new ArrayList<>();
     private final AtomicLong sequence = new AtomicLong();
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    /** Acknowledged without a retry, which could have stored a second copy. */
-    private final Set<String> sentOnce = ConcurrentHashMap.newKeySet();
-
-    private final Set<String> consumed = ConcurrentHashMap.newKeySet();
-    /** From receipts and deliveries. */
-    private final Map<Position, String> seen = new ConcurrentHashMap<>();
-
-    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+    private final List<Kind> kinds;
+    private final Promises promises = new Promises();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong lastAcknowledged = new AtomicLong();
     private final AtomicLong lastConsumed = new AtomicLong();
@@ -91,6 +79,14 @@ final class History implements AutoCloseable {
                 .startFrom(StartPosition.EARLIEST)
                 .threads(2)
                 .listen(this::received);
+        this.kinds = kinds;
+        resume();
+    }
+
+    /** Starts sending again after {@link #halt}. */
+    void resume() {
+        halted = false;
+        senders.clear();
         kinds.forEach(kind -> senders.add(new Thread(() -> sendUntilHalted(kind), "send-" + kind)));
         senders.forEach(Thread::start);
     }
@@ -106,14 +102,11 @@ final class History implements AutoCloseable {
             try {
                 SendReceipt receipt = send(kind, Message.of(Inspector.TOPIC, body), due);
                 if (receipt.queueOffset() >= 0) {
-                    see(new Position(receipt.queue().queueId(), receipt.queueOffset()), body);
+                    promises.see(new Position(receipt.queue().queueId(), receipt.queueOffset()), body);
                     lastAcknowledged.accumulateAndGet(number, Math::max);
                 }
                 if (kind != Kind.ROLLED_BACK) {
-                    acknowledged.add(body);
-                    if (calm && !faulty && System.nanoTime() - start < QUICK_NANOS) {
-                        sentOnce.add(body);
-                    }
+                    promises.acknowledge(body, calm && !faulty && System.nanoTime() - start < QUICK_NANOS);
                 }
             } catch (PharosException unknown) {
                 failures.add(body + ": " + unknown.getMessage());
@@ -143,19 +136,9 @@ final class History implements AutoCloseable {
     private void received(ReceivedMessage message) {
         String body = new String(message.body(), UTF_8);
         String[] words = body.split(" ", -1);
-        if (System.currentTimeMillis() < Long.parseLong(words[2])) {
-            violations.add(body + " was delivered early");
-        }
-        see(new Position(message.queue().queueId(), message.queueOffset()), body);
-        consumed.add(body);
+        promises.consume(
+                new Position(message.queue().queueId(), message.queueOffset()), body, System.currentTimeMillis());
         lastConsumed.accumulateAndGet(Long.parseLong(words[1]), Math::max);
-    }
-
-    private void see(Position position, String body) {
-        String earlier = seen.putIfAbsent(position, body);
-        if (earlier != null && !earlier.equals(body)) {
-            violations.add(position + " held " + earlier + " and then " + body);
-        }
     }
 
     /** Says whether a fault may cause retries from now on. */
@@ -175,8 +158,12 @@ final class History implements AutoCloseable {
     }
 
     void awaitMoreAcknowledged(int messages) {
-        int target = acknowledged.size() + messages;
-        Inspector.eventually("acknowledged messages").until(() -> acknowledged.size() >= target);
+        int target = acknowledged() + messages;
+        Inspector.eventually("acknowledged messages").until(() -> acknowledged() >= target);
+    }
+
+    int acknowledged() {
+        return promises.acknowledged();
     }
 
     List<String> failures() {
@@ -192,44 +179,21 @@ final class History implements AutoCloseable {
     }
 
     void awaitAllConsumed() {
-        Inspector.eventually("all acknowledged messages at the consumer")
-                .untilAsserted(() -> assertThat(missingIn(consumed)).isEmpty());
+        Inspector.eventually("all acknowledged messages at the consumer").untilAsserted(this::assertAllConsumed);
     }
 
-    private List<String> missingIn(Set<String> bodies) {
-        return acknowledged.stream()
-                .filter(body -> !bodies.contains(body))
-                .limit(20)
-                .toList();
+    void assertAllConsumed() {
+        promises.assertAllConsumed();
     }
 
     /** Checks the messages of one replica against everything that was acknowledged or read. */
     void check(Map<Position, String> stored) {
-        assertThat(violations).isEmpty();
-        Map<String, Long> copies =
-                stored.values().stream().collect(Collectors.groupingBy(body -> body, Collectors.counting()));
-        assertThat(missingIn(copies.keySet())).as("acknowledged and lost").isEmpty();
-        seen.forEach((position, body) ->
-                assertThat(stored.get(position)).as("%s", position).isEqualTo(body));
-        assertThat(copies.keySet()).noneMatch(body -> body.startsWith(Kind.ROLLED_BACK.name()));
-        assertThat(sentOnce.stream().filter(body -> copies.get(body) > 1).toList())
-                .as("sent once and delivered twice")
-                .isEmpty();
-        assertThat(stored.entrySet().stream()
-                        .filter(entry -> entry.getValue().startsWith(Kind.ORDERED.name()))
-                        .sorted(Comparator.comparingLong(entry -> entry.getKey().offset()))
-                        .map(Map.Entry::getValue)
-                        .filter(acknowledged::contains)
-                        .map(body -> Long.parseLong(body.split(" ", -1)[1]))
-                        .distinct()
-                        .toList())
-                .as("first copies of ordered messages")
-                .isSorted();
+        promises.check(stored);
     }
 
     @Override
     public String toString() {
-        return acknowledged.size() + " acknowledged, " + failures.size() + " unknown";
+        return acknowledged() + " acknowledged, " + failures.size() + " unknown";
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
@@ -18,17 +19,18 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
+import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
 /** Reads the state of one broker group from outside. */
@@ -50,7 +52,11 @@ final class Inspector implements AutoCloseable {
     }
 
     static ConditionFactory eventually(String what) {
-        return await(what).atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).ignoreExceptions();
+        return await(what)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptions()
+                .conditionEvaluationListener(new SlowWaitLogger(what));
     }
 
     BrokerClient broker(String address) {
@@ -90,21 +96,47 @@ final class Inspector implements AutoCloseable {
 
     /** The bodies of all messages of {@link #TOPIC} on one replica. */
     Map<Position, String> messages(String address) {
+        return records(address, TOPIC).stream()
+                .collect(Collectors.toMap(
+                        record -> new Position(record.queueId(), record.queueOffset()),
+                        record -> UTF_8.decode(record.body()).toString()));
+    }
+
+    /** All retained messages of a topic on one replica. */
+    List<MessageRecord> records(String address, String topic) {
         BrokerClient broker = broker(address);
-        Map<Position, String> messages = new HashMap<>();
-        List<QueueRange> ranges = broker.ranges(TOPIC, QUEUES);
+        List<MessageRecord> records = new ArrayList<>();
+        List<QueueRange> ranges = broker.ranges(topic, QUEUES);
         for (int queue = 0; queue < QUEUES; queue++) {
-            QueueCursor cursor =
-                    new QueueCursor(broker, TOPIC, queue, 0, ranges.get(queue).max());
+            QueueRange range = ranges.get(queue);
+            QueueCursor cursor = new QueueCursor(broker, topic, queue, range.min(), range.max());
             while (cursor.hasNext()) {
-                for (MessageRecord record : cursor.next()) {
-                    messages.put(
-                            new Position(queue, record.queueOffset()),
-                            UTF_8.decode(record.body()).toString());
-                }
+                records.addAll(cursor.next());
             }
         }
-        return messages;
+        return records;
+    }
+
+    /** The master's address according to the name servers. */
+    String routedMaster() {
+        return new Discovery(client).broker(GROUP).ref().address();
+    }
+
+    /** The members according to the controllers' leader. */
+    List<GetSyncStateData.Replica> syncStateSet(List<String> controllers) {
+        ControllerAdmin admin = new ControllerAdmin(client);
+        String leader = admin.voters(controllers).stream()
+                .filter(voter -> voter.role() == ControllerAdmin.Role.LEADER)
+                .findFirst()
+                .orElseThrow()
+                .address();
+        return client
+                .read(leader, new GetSyncStateData(List.of(GROUP)), GetSyncStateData::decodeGroups)
+                .get(0)
+                .replicas()
+                .stream()
+                .filter(GetSyncStateData.Replica::inSync)
+                .toList();
     }
 
     /** Waits until the commit logs end at the same offset, and compares their bytes. */
@@ -118,24 +150,21 @@ final class Inspector implements AutoCloseable {
                                 .toList(),
                         ends -> ends.size() == 1)
                 .get(0);
-        Path first = brokers.get(0).directory.resolve("commitlog");
-        try (Stream<Path> files = Files.list(first)) {
-            List<Path> segments = files.map(Path::getFileName)
-                    .filter(name -> name.toString().matches("\\d{20}"))
-                    .toList();
-            assertThat(segments).isNotEmpty();
-            for (Path segment : segments) {
-                long used = end - Long.parseLong(segment.toString());
-                for (Server other : used > 0 ? brokers : List.<Server>of()) {
-                    long difference = Files.mismatch(
-                            first.resolve(segment),
-                            other.directory.resolve("commitlog").resolve(segment));
-                    assertThat(difference < 0 || difference >= used)
-                            .as("segment %s of %s differs at byte %d", segment, other.address, difference)
-                            .isTrue();
-                }
+        List<Path> segments = brokers.get(0).segments();
+        assertThat(segments).isNotEmpty();
+        for (Path segment : segments) {
+            long used = end - Long.parseLong(segment.getFileName().toString());
+            for (Server other : used > 0 ? brokers : List.<Server>of()) {
+                assertEqualBytes(segment, other.directory.resolve("commitlog").resolve(segment.getFileName()), used);
             }
         }
+    }
+
+    static void assertEqualBytes(Path segment, Path copy, long length) throws IOException {
+        long difference = Files.mismatch(segment, copy);
+        assertThat(difference < 0 || difference >= length)
+                .as("%s differs from %s at byte %d", copy, segment, difference)
+                .isTrue();
     }
 
     @Override

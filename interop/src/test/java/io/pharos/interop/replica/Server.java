@@ -40,7 +40,20 @@ final class Server {
     /** Kills the process and deletes its directory. */
     void destroy() throws IOException {
         process.close();
-        try (Stream<Path> files = Files.walk(directory)) {
+        delete(directory);
+    }
+
+    /** The files of the commit log, oldest first. */
+    List<Path> segments() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("commitlog"))) {
+            return files.filter(file -> file.getFileName().toString().matches("\\d{20}"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static void delete(Path path) throws IOException {
+        try (Stream<Path> files = Files.walk(path)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

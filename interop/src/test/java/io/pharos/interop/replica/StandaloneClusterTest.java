@@ -1,13 +1,19 @@
 package io.pharos.interop.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.doctor.Doctor;
+import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
+import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Workload;
+import io.pharos.protocol.broker.GroupConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,8 +103,7 @@ class StandaloneClusterTest {
         return output(child);
     }
 
-    @Test
-    void masterRoleMovesWithoutAFailedSendAndFaultsAreShown() throws Exception {
+    private ChildJvm start() throws IOException {
         ChildJvm cluster = standalone();
         Inspector.eventually("the greeting")
                 .until(() -> !cluster.isAlive() || output(cluster).contains("Ctrl-C"));
@@ -109,7 +115,57 @@ class StandaloneClusterTest {
                 .forEach(found -> nodes.add(
                         ProcessHandle.of(Long.parseLong(found.group(1))).orElseThrow()));
         assertThat(nodes).hasSize(3);
+        return cluster;
+    }
 
+    @Test
+    void apacheClientsAreServedThroughTheLossOfTheMastersDisk() throws Exception {
+        start();
+        try (Inspector inspector = new Inspector(nameServers)) {
+            inspector.createTopic("apache");
+            inspector.createTopic("grpc");
+            inspector.broker(inspector.awaitHealthy(3)).putGroup(GroupConfig.of("late"));
+            Workload remoting = lab.workload(Release.V5_5_0, nameServers, "apache", 2_000);
+            GrpcClient grpc = new PopPeers(lab).java(address(6) + ";" + address(16) + ";" + address(26));
+            Consumer<String> serve = body -> {
+                int before = remoting.counts().acknowledged();
+                Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.send("grpc", body, "tag"));
+                Inspector.eventually("remoting sends")
+                        .until(() -> remoting.counts().acknowledged() > before + 100);
+            };
+            serve.accept("before");
+
+            int lost = nodeOf(inspector.awaitHealthy(3));
+            nodes.get(lost - 1).destroyForcibly();
+            nodes.get(lost - 1).onExit().join();
+            Server.delete(folder.resolve("node-" + lost));
+            serve.accept("during");
+            standalone("--node", Integer.toString(lost));
+            inspector.awaitHealthy(3);
+            serve.accept("after");
+
+            remoting.halt();
+            Inspector.eventually("the remoting consumers")
+                    .until(() -> remoting.counts().missing() == 0);
+            grpc.push("late", "grpc");
+            Inspector.eventually("the gRPC consumer")
+                    .untilAsserted(() -> assertThat(grpc.pushed("late"))
+                            .map(text -> text.substring(0, text.indexOf('|')))
+                            .contains("before", "during", "after"));
+            Inspector.eventually("the new copy")
+                    .untilAsserted(() -> assertThat(inspector.records(address(24 + 10 * lost), "grpc"))
+                            .map(record -> UTF_8.decode(record.body()).toString())
+                            .contains("before", "during", "after"));
+            Inspector.eventually("doctor")
+                    .untilAsserted(() -> assertThat(new Doctor(inspector.client).examine())
+                            .noneMatch(finding -> finding.check() == Finding.Check.CONTROLLER
+                                    || finding.check() == Finding.Check.REPLICATION));
+        }
+    }
+
+    @Test
+    void masterRoleMovesWithoutAFailedSendAndFaultsAreShown() throws Exception {
+        ChildJvm cluster = start();
         try (Inspector inspector = new Inspector(nameServers)) {
             assertThat(run("doctor")).startsWith("No problems");
             inspector.createTopic(Inspector.TOPIC);

@@ -1,0 +1,73 @@
+package io.pharos.interop.peer;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A disk in memory whose size can change while it is in use. */
+public final class Tmpfs implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Tmpfs.class);
+    private static final long DEFAULT_BYTES = 4L << 30;
+
+    private final Path directory;
+
+    private Tmpfs(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Empty, and reported as not tested, if this machine allows no mounts. */
+    public static Optional<Tmpfs> mount(Path directory) {
+        try {
+            ChildJvm.run("mount", "-t", "tmpfs", "-o", "size=" + DEFAULT_BYTES, "tmpfs", directory.toString());
+            return Optional.of(new Tmpfs(directory));
+        } catch (RuntimeException refused) {
+            LOG.warn("NOT TESTED: replicas with full disks; this machine allows no mounts", refused);
+            return Optional.empty();
+        }
+    }
+
+    public long usedBytes() {
+        try {
+            FileStore store = Files.getFileStore(directory);
+            return store.getTotalSpace() - store.getUnallocatedSpace();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    public void resize(long bytes) {
+        ChildJvm.run("mount", "-o", "remount,size=" + bytes, directory.toString());
+    }
+
+    /** Writes a foreign file, which is shorter if the disk fills up first. */
+    public void fill(long bytes) {
+        byte[] block = new byte[4096];
+        try (var out = Files.newOutputStream(directory.resolve("foreign"))) {
+            for (long written = 0; written < bytes; written += block.length) {
+                out.write(block);
+            }
+        } catch (IOException failure) {
+            if (!String.valueOf(failure.getMessage()).contains("No space left")) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+    }
+
+    public void removeForeignFile() throws IOException {
+        Files.delete(directory.resolve("foreign"));
+    }
+
+    public void restoreSize() {
+        resize(DEFAULT_BYTES);
+    }
+
+    @Override
+    public void close() {
+        ChildJvm.run("umount", "--lazy", directory.toString());
+    }
+}

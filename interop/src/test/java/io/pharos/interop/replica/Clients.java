@@ -1,0 +1,39 @@
+package io.pharos.interop.replica;
+
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.StartPosition;
+import io.pharos.client.producer.Producer;
+import io.pharos.protocol.broker.GroupConfig;
+import java.time.Duration;
+
+/** The Pharos client that the loads share. */
+final class Clients implements AutoCloseable {
+    final Cluster cluster;
+    final PharosClient client;
+    final Producer producer;
+
+    Clients(Cluster cluster) {
+        this.cluster = cluster;
+        client = PharosClient.connect(cluster.nameServers);
+        producer = client.producer().sendTimeout(Duration.ofSeconds(60)).start();
+    }
+
+    /** Creates a topic and a group of the same name, and returns a consumer of both. */
+    ConsumerBuilder consumer(String name) {
+        create(name);
+        return client.consumer(name).subscribe(name).startFrom(StartPosition.EARLIEST);
+    }
+
+    /** Creates a topic and a group of the same name. */
+    void create(String name) {
+        cluster.inspector.createTopic(name);
+        Inspector.eventually("the group")
+                .untilAsserted(() -> cluster.client(cluster.awaitRepaired()).putGroup(GroupConfig.of(name)));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,112 @@
+package io.pharos.interop.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.replica.Cluster.Machine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs every feature on three machines that fail again and again. A new feature adds a {@link Load} to {@link Traffic}, a
+ * {@link ReplicaState}, and a {@link Fault} to {@link #FAULTS}.
+ *
+ * <p>{@code -Dseed=N} repeats the faults of a run, {@code -Dfaults=N} sets their number, and {@code -Donly=REGEX} selects
+ * them by name. The servers' logs stay in {@code target/lab/ClusterFaultTest}.
+ */
+class ClusterFaultTest {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterFaultTest.class);
+    private static final boolean LONG = Boolean.getBoolean("long.runs");
+    private static final int ROUNDS = Integer.getInteger("faults", LONG ? 200 : 4);
+    private static final long SEED = Long.getLong("seed", LONG ? new Random().nextLong() : 1);
+
+    /** A later fault can hide a difference, because a replica then copies its master's state. */
+    private static final int ROUNDS_PER_CHECK = Integer.getInteger("faultsPerCheck", 4);
+
+    private static final List<Fault> FAULTS = Stream.<Fault[]>of(
+                    Outage.values(), LostFiles.values(), FullDisk.values(), CorruptByte.values(), new Fault[] {
+                        new BehindRetention(), new ElectByForce()
+                    })
+            .flatMap(Stream::of)
+            .toList();
+
+    /** Every run starts with these. */
+    private static final List<Fault> FIRST = List.of(FullDisk.CROWD_SLAVE_DISK, LostFiles.LOSE_MASTER_DISK);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void nothingAcknowledgedIsLostAndReplicasAgree() throws Exception {
+        LOG.info("starting seed=[{}] faults=[{}]", SEED, ROUNDS);
+        Random random = new Random(SEED);
+        List<Fault> done = new ArrayList<>();
+        try (Cluster cluster = new Cluster(new Lab(ClusterFaultTest.class))) {
+            cluster.start(directory);
+            try (Traffic traffic = new Traffic(cluster)) {
+                traffic.betweenFaults(cluster.awaitRepaired());
+                for (Fault fault : schedule(cluster, random)) {
+                    done.add(fault);
+                    run(
+                            fault,
+                            new Fault.Scene(cluster, traffic, cluster.awaitRepaired(), new Random(random.nextLong())));
+                    if (done.size() % ROUNDS_PER_CHECK == 0 || done.size() == ROUNDS) {
+                        check(cluster, traffic);
+                        LOG.info("checked faults=[{}] acknowledged=[{}]", done.size(), traffic);
+                    }
+                }
+            }
+        } catch (Exception | AssertionError failure) {
+            throw new AssertionError("failed with -Dseed=" + SEED + " after " + done, failure);
+        }
+    }
+
+    /** Every possible fault occurs once before any occurs again. */
+    private static List<Fault> schedule(Cluster cluster, Random random) {
+        List<Fault> possible = FAULTS.stream()
+                .filter(fault ->
+                        fault.isPossible(cluster) && fault.toString().matches(System.getProperty("only", ".*")))
+                .toList();
+        assertThat(possible).as("selected faults").isNotEmpty();
+        List<Fault> schedule = new ArrayList<>();
+        while (schedule.size() < ROUNDS) {
+            List<Fault> shuffled = new ArrayList<>(possible);
+            Collections.shuffle(shuffled, random);
+            if (schedule.isEmpty()) {
+                FIRST.stream().filter(shuffled::remove).forEach(schedule::add);
+            }
+            schedule.addAll(shuffled);
+        }
+        return schedule.subList(0, ROUNDS);
+    }
+
+    private static void run(Fault fault, Fault.Scene scene) throws Exception {
+        LOG.info("fault begins fault=[{}] master=[{}]", fault, scene.master());
+        scene.traffic().setFaulty(true);
+        fault.run(scene);
+        scene.traffic().awaitService();
+        Machine master = scene.cluster().awaitRepaired();
+        LOG.info("cluster repaired fault=[{}] master=[{}]", fault, master);
+        scene.traffic().setFaulty(false);
+        scene.traffic().betweenFaults(master);
+    }
+
+    private static void check(Cluster cluster, Traffic traffic) throws Exception {
+        traffic.pause();
+        cluster.awaitRepaired();
+        cluster.machines.forEach(traffic::assertStored);
+        for (ReplicaState state : ReplicaState.values()) {
+            Inspector.eventually("equal state").untilAsserted(() -> state.assertEqual(cluster));
+        }
+        cluster.inspector.assertEqualLogs(cluster.brokers());
+        traffic.resume();
+    }
+}

@@ -1,0 +1,67 @@
+package io.pharos.interop.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.admin.internal.doctor.Doctor;
+import io.pharos.interop.peer.Tmpfs;
+import io.pharos.interop.replica.Cluster.Machine;
+import java.io.IOException;
+
+/** A foreign file fills a replica's disk. */
+enum FullDisk implements Fault {
+    /** The slave deletes unexpired segments, and must not be elected when the master dies. */
+    CROWD_SLAVE_DISK {
+        @Override
+        public void run(Scene scene) throws IOException {
+            Cluster cluster = scene.cluster();
+            Machine slave = scene.slave();
+            Tmpfs crowded = slave.disk().orElseThrow();
+            long start = cluster.logStart(slave);
+            // A young cluster has disks of 64 MiB and a foreign file of 40 MiB. An older one needs more of both.
+            for (Machine machine : cluster.machines) {
+                Tmpfs disk = machine.disk().orElseThrow();
+                long older = Math.max(0, disk.usedBytes() - 12 * MIB);
+                disk.resize(64 * MIB + 2 * older);
+                if (machine.equals(slave)) {
+                    disk.fill(40 * MIB + older);
+                }
+            }
+            scene.traffic().sendBallast(240);
+            Inspector.eventually("doctor's finding of the short log")
+                    .untilAsserted(() -> assertThat(new Doctor(cluster.inspector.client).examine())
+                            .anyMatch(finding -> finding.subject().endsWith(slave.address())
+                                    && finding.problem().contains("lacks unexpired messages")));
+
+            crowded.removeForeignFile();
+            scene.master().broker().process().kill();
+
+            scene.traffic().awaitService();
+            Inspector.eventually("a master with the whole log")
+                    .until(() -> cluster.logStart(cluster.at(cluster.inspector.routedMaster())) == start);
+            cluster.machines.forEach(machine -> machine.disk().orElseThrow().restoreSize());
+            scene.master().broker().restart();
+        }
+    },
+
+    /** No byte is left, so writes fail before the broker sees how full the disk is. */
+    FILL_DISK {
+        @Override
+        public void run(Scene scene) throws IOException {
+            Machine victim = scene.victim();
+            Tmpfs disk = victim.disk().orElseThrow();
+            disk.resize(disk.usedBytes() + 64 * MIB);
+            disk.fill(Long.MAX_VALUE);
+            scene.traffic().sendBallast(20);
+            scene.traffic().awaitService();
+            disk.removeForeignFile();
+            disk.restoreSize();
+        }
+    };
+
+    private static final long MIB = 1 << 20;
+
+    @Override
+    public boolean isPossible(Cluster cluster) {
+        return cluster.hasOwnDisks();
+    }
+}

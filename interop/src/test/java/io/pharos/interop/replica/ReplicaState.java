@@ -1,0 +1,108 @@
+package io.pharos.interop.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.interop.replica.Cluster.Machine;
+import io.pharos.protocol.extension.ListTimers;
+import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.extension.TimerKey;
+import io.pharos.protocol.route.TopicConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** A part of a replica's state that must be equal on all replicas of an idle group. */
+enum ReplicaState {
+    TOPICS,
+    GROUPS,
+    OFFSETS,
+    SETTINGS,
+    QUEUES,
+    DELAYS,
+    TIMERS,
+    TRANSACTIONS,
+    POP;
+
+    private Map<?, ?> read(BrokerClient broker, Path store) throws IOException {
+        return switch (this) {
+            case TOPICS -> broker.topics();
+            case GROUPS -> broker.groups();
+            case OFFSETS -> broker.offsets().entries();
+            case SETTINGS -> settings(broker);
+            case QUEUES ->
+                broker.topics().values().stream().collect(Collectors.toMap(TopicConfig::name, broker::ranges));
+            case DELAYS -> Map.of("level 1", broker.runtime().delayOffset(1));
+            case TIMERS ->
+                timers(broker).stream()
+                        .collect(Collectors.toMap(
+                                ListTimers.Timer::key, timer -> timer.record().body()));
+            case TRANSACTIONS ->
+                transactions(broker).stream()
+                        .collect(Collectors.toMap(ListTransactions.Transaction::offset, open -> open));
+            // A slave relays pop requests, so only its snapshot shows its own state.
+            case POP -> PopSnapshot.read(store);
+        };
+    }
+
+    void assertEqual(Cluster cluster) throws IOException {
+        Map<String, Map<?, ?>> byReplica = new TreeMap<>();
+        for (Machine machine : cluster.machines) {
+            byReplica.put(machine.address(), read(cluster.client(machine), machine.broker().directory));
+        }
+        assertEqual(byReplica);
+    }
+
+    /** Fails with the entries that differ. The loads leave entries in every part, so an empty one fails too. */
+    void assertEqual(Map<String, Map<?, ?>> byReplica) {
+        Set<Object> keys = new HashSet<>();
+        byReplica.values().forEach(entries -> keys.addAll(entries.keySet()));
+        assertThat(keys).as("%s", this).isNotEmpty();
+        List<String> differences = new ArrayList<>();
+        for (Object key : keys) {
+            Map<String, Object> values = new TreeMap<>();
+            byReplica.forEach((replica, entries) -> values.put(replica, entries.get(key)));
+            if (new HashSet<>(values.values()).size() > 1) {
+                differences.add(key + ": " + values);
+            }
+        }
+        assertThat(differences.stream().limit(20)).as("differences in %s", this).isEmpty();
+    }
+
+    /** Leaves out the keys that describe one machine. */
+    private static Map<String, String> settings(BrokerClient broker) {
+        Map<String, String> settings = new TreeMap<>(broker.config().values());
+        settings.keySet()
+                .removeIf(key ->
+                        key.matches("rocketmqHome|brokerId|brokerRole|brokerIP.|bindAddress|storePath.*|.*Port"));
+        return settings;
+    }
+
+    static List<ListTimers.Timer> timers(BrokerClient broker) {
+        List<ListTimers.Timer> all = new ArrayList<>();
+        List<ListTimers.Timer> page;
+        do {
+            TimerKey from = all.isEmpty()
+                    ? TimerKey.FIRST
+                    : all.get(all.size() - 1).key().next();
+            page = broker.read(new ListTimers(from), ListTimers::decodePage);
+        } while (all.addAll(page));
+        return all;
+    }
+
+    static List<ListTransactions.Transaction> transactions(BrokerClient broker) {
+        List<ListTransactions.Transaction> all = new ArrayList<>();
+        List<ListTransactions.Transaction> page;
+        do {
+            long from = all.isEmpty() ? 0 : all.get(all.size() - 1).offset() + 1;
+            page = broker.read(new ListTransactions(null, null, from), ListTransactions::decodePage);
+        } while (all.addAll(page));
+        return all;
+    }
+}
