@@ -103,6 +103,22 @@ class RecoveryProceduresTest {
     }
 
     @Test
+    void commandsFindAllControllersWhenTheBrokersNameOnlyOne() throws Exception {
+        rig = new ReplicaRig(folder, 3);
+        for (int machine = 1; machine <= 2; machine++) {
+            rig.start(machine, "controllerAddr=" + rig.controller(1));
+        }
+        rig.awaitHealthy();
+        assertThat(rig.run("cluster")).contains(rig.controller(1), rig.controller(2), rig.controller(3));
+
+        rig.stopNameServer(1);
+
+        rig.awaitOutput("broker elect b --replica 2", "Replica 2 at");
+        assertThat(rig.awaitHealthy()).isEqualTo(2);
+        assertThat(rig.run("doctor")).contains(rig.controller(1)).doesNotContain("no controller is the leader");
+    }
+
+    @Test
     void twoLostMachinesAreReplacedWithoutAnEmptyGroup() throws Exception {
         List<String> sent = loseTwoMachines();
         rig.moveAway(rig.nameServerDirectory(1).resolve("controller"));

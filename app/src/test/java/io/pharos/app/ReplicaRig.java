@@ -105,6 +105,14 @@ final class ReplicaRig implements AutoCloseable {
         nameServers.clear();
     }
 
+    void stopNameServer(int machine) {
+        nameServers.remove(machine).close();
+    }
+
+    String controller(int machine) {
+        return controllers.get(machine - 1);
+    }
+
     Path nameServerDirectory(int machine) {
         return folder.resolve("nameserver" + machine);
     }

@@ -25,6 +25,7 @@ final class ControllerLink {
     private final LongFunction<ReplicaHeartbeat> heartbeat;
     private final Consumer<ReplicaHeartbeat.Answer> listener;
     private List<String> addresses;
+    private volatile List<String> controllers;
     private long sequence;
     private @Nullable String learned;
     private int current;
@@ -45,6 +46,7 @@ final class ControllerLink {
         this.context = context;
         this.configured = addresses;
         this.addresses = addresses;
+        this.controllers = addresses;
         this.heartbeat = heartbeat;
         this.listener = listener;
     }
@@ -53,6 +55,11 @@ final class ControllerLink {
     @Nullable
     String problem() {
         return problem;
+    }
+
+    /** One address for each controller, once one of them has responded. Thread-safe. */
+    List<String> controllers() {
+        return controllers;
     }
 
     void stop() {
@@ -112,9 +119,10 @@ final class ControllerLink {
                 .filter(address -> Names.addressProblem(address) == null)
                 .toList();
         String inUse = addresses.get(current);
-        addresses = voters.size() <= configured.size()
-                ? configured
-                : Stream.concat(configured.stream(), voters.stream()).distinct().toList();
+        controllers = voters.size() <= configured.size() ? configured : voters;
+        addresses = Stream.concat(configured.stream(), controllers.stream())
+                .distinct()
+                .toList();
         current = Math.max(0, addresses.indexOf(inUse));
     }
 

@@ -146,6 +146,11 @@ public final class Replica {
         return status;
     }
 
+    /** The configured controllers, or all of them if fewer are configured. Thread-safe. */
+    public List<String> controllers() {
+        return link.controllers();
+    }
+
     /** The controller's last word; null before the first. Thread-safe. */
     public @Nullable GroupState group() {
         return group;

@@ -138,7 +138,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     public Map<String, String> details() {
         GroupState group = replica.group();
         Map<String, String> details = new HashMap<>();
-        details.put("pharosControllerAddr", config.get(ReplicationKeys.CONTROLLER_ADDR));
+        details.put("pharosControllerAddr", String.join(";", replica.controllers()));
         details.put(
                 "pharosLogEpochs", Epoch.format(replicaFiles.epochs().before(log.end() > log.start() ? log.end() : 0)));
         if (group != null) {
