@@ -1,0 +1,49 @@
+package io.pharos.broker.queue.internal;
+
+import java.io.IOException;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The one way in which consumers' requests read a queue. A second storage tier implements it too. Thread-safe. */
+public interface QueueSource {
+    /** Reads without blocking; null if the messages are not in memory. */
+    @Nullable
+    ReadResult readNow(QueueRead read) throws IOException;
+
+    /**
+     * Reads from wherever the messages are. Fails with an {@link IOException} if they cannot be read: pop takes an empty
+     * result for a message that is gone, and acknowledges it.
+     *
+     * @param blocking runs what waits for a disk or evaluates the filter; may be the calling thread
+     */
+    CompletableFuture<ReadResult> read(QueueRead read, Executor blocking);
+
+    /** The offset of a queue's first message. Blocks if the queue {@link #isUnopened}. */
+    long minOffset(String topic, int queueId) throws IOException;
+
+    /** The offset after a queue's last message. Blocks if the queue {@link #isUnopened}. */
+    long maxOffset(String topic, int queueId) throws IOException;
+
+    /** Whether the first use of a queue would wait for the disk. */
+    boolean isUnopened(String topic, int queueId);
+
+    /** The tags code of a message that has just arrived; empty if it is not known. */
+    OptionalLong tagsCode(String topic, int queueId, long offset);
+
+    /** {@link #read} for a thread that may block. */
+    default ReadResult readBlocking(QueueRead read) throws IOException {
+        try {
+            return read(read, Runnable::run).join();
+        } catch (CompletionException failure) {
+            if (failure.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw failure.getCause() instanceof IOException unreadable
+                    ? unreadable
+                    : new IOException(failure.getCause());
+        }
+    }
+}
