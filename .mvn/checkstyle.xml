@@ -8,6 +8,11 @@
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="FileLength|MethodLength"/>
   </module>
+  <!-- The broker's list of features is read as a whole, and grows by an entry for each. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="Broker\.java$"/>
+    <property name="message" value="Method addFeatures length"/>
+  </module>
   <module name="FileLength">
     <property name="max" value="600"/>
   </module>

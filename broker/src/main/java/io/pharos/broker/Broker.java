@@ -24,6 +24,8 @@ import io.pharos.broker.offset.internal.feature.ProgressFeature;
 import io.pharos.broker.pop.internal.feature.PopFeature;
 import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.pull.internal.feature.PullFeature;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.feature.QueuesFeature;
 import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.feature.ReplicationFeature;
@@ -143,8 +145,9 @@ public final class Broker implements AutoCloseable {
         var clients = features.add(
                 new ClientsFeature(context, storage, topics, groups, threads.creating(), this::onceCaughtUp));
         Clients registry = clients.registry();
+        LongPolls polls = features.add(new QueuesFeature(context, store)).polls();
         var pull = features.add(new PullFeature(
-                context, store, topics, offsets, clients, stats, threads.reading(), threads.filtering()));
+                context, store, polls, topics, offsets, clients, stats, threads.reading(), threads.filtering()));
         Pulling pulls = pull.pulling();
         features.add(new MembershipFeature(context, clients, topics, groups, nameServers, pulls, pull.filters()));
         features.add(new ProgressFeature(context, offsetsFeature, clients, pulls, stats));
@@ -163,6 +166,7 @@ public final class Broker implements AutoCloseable {
                 groups,
                 offsets,
                 clients,
+                polls,
                 pull,
                 send.retrying(),
                 stats,
@@ -287,7 +291,7 @@ public final class Broker implements AutoCloseable {
         // Older peers do not know that answer and are served as before, so pulls of theirs may be held.
         Scheduler.Cancellation unused = threads.timer()
                 .schedule(grace, features.feature(PullFeature.class).pulling()::releaseAll);
-        unused = threads.timer().schedule(grace, features.feature(PopFeature.class)::releaseAll);
+
         ended.join();
     }
 

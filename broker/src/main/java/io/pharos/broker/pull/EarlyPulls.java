@@ -1,5 +1,6 @@
 package io.pharos.broker.pull;
 
+import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.remoting.Connection;
@@ -24,11 +25,11 @@ final class EarlyPulls {
     private final Map<Long, Set<Early>> pulls = new ConcurrentHashMap<>();
 
     private final AtomicInteger size = new AtomicInteger();
-    private final Places places;
+    private final LongPollQuota quota;
 
     /** Nobody waits. */
-    EarlyPulls(Places places) {
-        this.places = places;
+    EarlyPulls(LongPollQuota quota) {
+        this.quota = quota;
     }
 
     /**
@@ -53,12 +54,12 @@ final class EarlyPulls {
     /** Whether a connection may have another one. */
     boolean hasRoomFor(PullMessage request, long connectionId) {
         return pulls.getOrDefault(connectionId, Set.of()).size() < MOST_OF_A_CONNECTION
-                && places.hasRoomFor(request, connectionId);
+                && quota.hasRoomFor(connectionId, HeldPulls.slots(request));
     }
 
     void add(Early early) {
         size.incrementAndGet();
-        places.take(early.request, early.connectionId());
+        quota.acquire(early.connectionId(), HeldPulls.slots(early.request));
         pulls.compute(early.connectionId(), (id, here) -> {
             Set<Early> all = here == null ? ConcurrentHashMap.newKeySet() : here;
             all.add(early);
@@ -75,7 +76,7 @@ final class EarlyPulls {
         });
         if (taken[0]) {
             size.decrementAndGet();
-            places.free(early.request, early.connectionId());
+            quota.release(early.connectionId(), HeldPulls.slots(early.request));
         }
         return taken[0];
     }

@@ -3,56 +3,53 @@ package io.pharos.broker.pull;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.queue.internal.LocalQueues;
+import io.pharos.broker.queue.internal.LongPollQuota;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.broker.PullMessage;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.store.ArrivalListener;
-import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
-import io.pharos.store.TagFilter;
-import java.io.IOException;
+import io.pharos.store.QueueName;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives consumers messages: at once, or held until there are any, woken by the append itself. Thread-safe. Codes are the
- * original's ({@code PullMessageProcessor}); each member's pulls are filtered by its own subscription.
+ * Serves pulls: checks them, applies the offset rules, and responds at once or when a message arrives. Each member's pulls
+ * are filtered by its own subscription. Thread-safe. Source of the codes: Apache RocketMQ's {@code PullMessageProcessor}.
  */
 public final class Pulling implements ArrivalListener {
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(250);
-    private static final Duration LONGEST_HOLD = Duration.ofMinutes(2);
-    private static final int MOST_BYTES = 4 * 1024 * 1024;
+    private static final Duration EARLY_CHECK_PERIOD = Duration.ofMillis(250);
+    private static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
-    /** Stock clients wait for 30 s: what has waited for the disk longer than this is read for nobody. */
-    private static final Duration DISK_PATIENCE = Duration.ofSeconds(20);
+    /** Apache RocketMQ's clients wait for 30 s, so a read that has queued for longer than this would be for nobody. */
+    private static final Duration DISK_TIMEOUT = Duration.ofSeconds(20);
 
     private final MessageStore store;
     private final PullRules rules;
     private final Progress progress;
+
     private volatile PullSettings settings;
     private final Clock clock;
-    private final PullObserver observer;
     private final Executor disk;
     private final SqlFilters filters;
-    private final Places places;
-    private final Waiters waiters;
+    private final LongPolls polls;
+    private final PullReader reader;
+    private final HeldPulls held;
     private final EarlyPulls early;
-    private volatile boolean released;
 
     /**
      * Reads from a store; nothing is held before {@link #start}.
@@ -81,17 +78,42 @@ public final class Pulling implements ArrivalListener {
             PullObserver observer,
             Executor disk,
             SqlFilters filters) {
+        this(
+                store,
+                rules,
+                progress,
+                settings,
+                clock,
+                observer,
+                disk,
+                filters,
+                new LongPolls(new LocalQueues(store), clock));
+    }
+
+    /** The same with a registry that it shares with pop. Not part of the public API. */
+    public Pulling(
+            MessageStore store,
+            PullRules rules,
+            Progress progress,
+            PullSettings settings,
+            Clock clock,
+            PullObserver observer,
+            Executor disk,
+            SqlFilters filters,
+            LongPolls polls) {
         this.filters = filters;
+        this.polls = polls;
         this.store = store;
         this.rules = rules;
         this.progress = progress;
         this.settings = settings;
         this.clock = clock;
-        this.observer = observer;
+
         this.disk = disk;
-        places = new Places(settings.mostWaiting());
-        waiters = new Waiters(places);
-        early = new EarlyPulls(places);
+        LongPollQuota quota = new LongPollQuota(settings.mostWaiting());
+        reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
+        held = new HeldPulls(polls, quota, reader, this::elsewhere, clock);
+        early = new EarlyPulls(quota);
     }
 
     /** Applies changed settings to later pulls. The limit on long polls stays as it is. */
@@ -102,7 +124,8 @@ public final class Pulling implements ArrivalListener {
 
     /** Answers pulls that have been held long enough from now on. */
     public void start(Scheduler scheduler) {
-        Scheduler.Cancellation unused = scheduler.every(LOOK_PERIOD, this::answerOverdue);
+        polls.start(scheduler);
+        Scheduler.Cancellation unused = scheduler.every(EARLY_CHECK_PERIOD, this::resumeEarlyPulls);
     }
 
     /** Who may read what. */
@@ -112,7 +135,7 @@ public final class Pulling implements ArrivalListener {
 
     /** Pulls that are held now. */
     public int waiting() {
-        return waiters.size() + early.size();
+        return held.size() + early.size();
     }
 
     /** Answers PULL_MESSAGE and LITE_PULL_MESSAGE. */
@@ -144,7 +167,7 @@ public final class Pulling implements ArrivalListener {
         if (rules.isEarly(request, subscribed)) {
             long holdMillis = holdMillis(request);
             Connection connection = exchange.connection();
-            if (holdMillis > 0 && !released && early.hasRoomFor(request, connection.id())) {
+            if (holdMillis > 0 && !polls.isReleased() && early.hasRoomFor(request, connection.id())) {
                 return awaitHeartbeat(request, connection, deadline(holdMillis));
             }
         }
@@ -159,7 +182,7 @@ public final class Pulling implements ArrivalListener {
         EarlyPulls.Early pull = new EarlyPulls.Early(request, connection, deadlineNanos, new CompletableFuture<>());
         early.add(pull);
         // A heartbeat that came between the look and the entry has woken nobody.
-        if ((released || !isEarly(pull)) && early.take(pull)) {
+        if ((polls.isReleased() || !isEarly(pull)) && early.take(pull)) {
             pullAfterAll(pull);
         }
         return pull.answer();
@@ -202,7 +225,7 @@ public final class Pulling implements ArrivalListener {
             PullMessage request, Connection connection, PullGroups.@Nullable Subscribed subscribed) {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
         // The first look into a queue's files takes the disk, and a commit looks too.
-        return store.isUnopened(request.topic(), request.queueId())
+        return polls.source().isUnopened(request.topic(), request.queueId())
                 ? offload(disk, request, connection, () -> pullOpened(request, connection, subscribed, tags))
                 : pullOpened(request, connection, subscribed, tags);
     }
@@ -227,7 +250,7 @@ public final class Pulling implements ArrivalListener {
                 // A consumer that can seek is notified once. If it asks again, it rewinds on purpose.
                 progress.endReset(request.consumerGroup(), request.topic(), request.queueId());
             }
-            return CompletableFuture.completedFuture(moved(request, elsewhere.getAsLong()));
+            return CompletableFuture.completedFuture(reader.moved(request, elsewhere.getAsLong()));
         }
         if (!isSharing) {
             progress.seek(request.consumerGroup(), request.topic(), request.queueId(), request.queueOffset());
@@ -236,7 +259,7 @@ public final class Pulling implements ArrivalListener {
             long consumed = progress.find(request.consumerGroup(), request.topic(), request.queueId())
                     .orElse(0);
             if (request.queueOffset() < consumed
-                    && consumed <= maxOffset(request)
+                    && consumed <= reader.maxOffset(request)
                     && progress.isStale(
                             request.consumerGroup(),
                             request.topic(),
@@ -251,17 +274,27 @@ public final class Pulling implements ArrivalListener {
                         consumed,
                         connection.id());
                 return CompletableFuture.completedFuture(
-                        at(request, consumed, ResponseCode.PULL_RETRY_IMMEDIATELY, "CONSUMED_MEANWHILE"));
+                        reader.at(request, consumed, ResponseCode.PULL_RETRY_IMMEDIATELY, "CONSUMED_MEANWHILE"));
             }
         }
-        Found found = look(request, request.queueOffset(), tags, false);
-        return found != null
-                ? answer(request, connection, tags, found)
+        return read(request, connection, tags);
+    }
+
+    private CompletionStage<Reply> read(PullMessage request, Connection connection, TagSelection tags) {
+        ReadResult result = reader.readNow(request, request.queueOffset(), tags);
+        return result != null
+                ? respond(request, connection, tags, result)
                 : offload(
-                        readerOf(tags),
+                        reader.executorFor(tags),
                         request,
                         connection,
-                        () -> answer(request, connection, tags, read(request, request.queueOffset(), tags)));
+                        () -> reader.read(request, request.queueOffset(), tags)
+                                .thenCompose(read -> respond(request, connection, tags, read))
+                                .whenComplete((reply, failure) -> {
+                                    if (failure != null && failure.getCause() instanceof RequestFailed refusal) {
+                                        noted(request, connection, refusal);
+                                    }
+                                }));
     }
 
     /**
@@ -277,47 +310,25 @@ public final class Pulling implements ArrivalListener {
         return reset;
     }
 
-    /** A group was put back or forward in queues of a topic: whoever is held there for it is told. */
+    /** A group's offsets in queues of a topic were reset. Its waiting pulls are notified. */
     public void reset(String group, String topic, Set<Integer> queueIds) {
-        for (int queueId : queueIds) {
-            for (Waiter waiter : waiters.takeOf(group, topic, queueId)) {
-                if (!isSentElsewhere(waiter)) {
-                    offer(waiter);
-                }
-            }
-        }
+        queueIds.forEach(queueId -> held.reset(group, new QueueName(topic, queueId)));
     }
 
-    /** A topic's queues are gone: whoever is held behind their messages is sent to the first of a new one of the name. */
+    /** A topic's queues are gone. Its waiting pulls are sent to the start of a new topic of that name. */
     public void deleted(String topic) {
-        waiters.takeAll(waiter -> waiter.request().topic().equals(topic) && waiter.offset() > 0)
-                .forEach(waiter -> sendTo(waiter, 0));
-    }
-
-    /** Tells a waiter that was taken out where its group was put; false when it was not, or there. */
-    private boolean isSentElsewhere(Waiter waiter) {
-        OptionalLong elsewhere = elsewhere(waiter.request());
-        elsewhere.ifPresent(offset -> sendTo(waiter, offset));
-        return elsewhere.isPresent();
-    }
-
-    private void sendTo(Waiter waiter, long offset) {
-        try {
-            waiter.answer().complete(moved(waiter.request(), offset));
-        } catch (RequestFailed failure) {
-            waiter.answer().completeExceptionally(failure);
-        }
+        held.deleted(topic);
     }
 
     /** Whoever else is served by the event loop that this pull came on must not wait for the disk or a filter. */
     private CompletionStage<Reply> offload(
-            Executor reader, PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> answer) {
+            Executor executor, PullMessage request, Connection connection, Supplier<CompletionStage<Reply>> answer) {
         long since = clock.monotonicNanos();
         return CompletableFuture.supplyAsync(
                         () -> {
                             long waited = clock.monotonicNanos() - since;
                             try {
-                                if (!connection.isOpen() || waited > DISK_PATIENCE.toNanos()) {
+                                if (!connection.isOpen() || waited > DISK_TIMEOUT.toNanos()) {
                                     throw new RequestFailed(
                                             ResponseCode.SYSTEM_BUSY,
                                             "too many consumers ask for old messages or use slow filters; reads are behind by "
@@ -328,29 +339,18 @@ public final class Pulling implements ArrivalListener {
                                 throw noted(request, connection, refusal);
                             }
                         },
-                        reader)
+                        executor)
                 .thenCompose(Function.identity());
     }
 
-    private Executor readerOf(TagSelection tags) {
-        return tags.isSql() ? filters.executor() : disk;
-    }
-
-    private CompletionStage<Reply> answer(PullMessage request, Connection connection, TagSelection tags, Found found) {
+    private CompletionStage<Reply> respond(
+            PullMessage request, Connection connection, TagSelection tags, ReadResult result) {
         long holdMillis = holdMillis(request);
-        boolean nothing = answerCode(found.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
-        if (nothing && holdMillis > 0 && !released) {
-            if (!places.hasRoomFor(request, connection.id())) {
-                found.release();
-                // That there is nothing would make the consumer ask again at once, and for ever.
-                throw new RequestFailed(
-                        ResponseCode.SYSTEM_BUSY,
-                        "too many pulls wait here, " + waiters.size()
-                                + " of all consumers: no place for one more of this connection");
-            }
-            return hold(request, connection, tags, found.next(), holdMillis);
-        }
-        return CompletableFuture.completedFuture(reply(request, connection, found));
+        boolean nothing =
+                PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
+        return nothing && holdMillis > 0 && !polls.isReleased()
+                ? held.hold(request, connection, tags, result.next(), deadline(holdMillis))
+                : CompletableFuture.completedFuture(reader.reply(request, connection, result));
     }
 
     private long holdMillis(PullMessage request) {
@@ -358,25 +358,8 @@ public final class Pulling implements ArrivalListener {
             return 0;
         }
         return settings.longPolling()
-                ? Math.min(request.suspendMillis(), LONGEST_HOLD.toMillis())
+                ? Math.min(request.suspendMillis(), MAX_HOLD.toMillis())
                 : settings.shortPollingMillis();
-    }
-
-    private CompletionStage<Reply> hold(
-            PullMessage request, Connection connection, TagSelection tags, long offset, long holdMillis) {
-        Waiter waiter = new Waiter(request, connection, tags, offset, deadline(holdMillis));
-        hold(waiter);
-        return waiter.answer();
-    }
-
-    private void hold(Waiter waiter) {
-        waiters.add(waiter);
-        // What came between the look and the entry in the list has woken nobody, nor has a deletion of the queue.
-        if ((released || elsewhere(waiter.request()).isPresent()) && waiters.take(waiter)) {
-            giveUp(waiter);
-        } else if (maxOffset(waiter.request()) != waiter.offset() && waiters.take(waiter)) {
-            offer(waiter);
-        }
     }
 
     private long deadline(long holdMillis) {
@@ -385,171 +368,19 @@ public final class Pulling implements ArrivalListener {
 
     @Override
     public void arrived(String topic, int queueId, long nextOffset) {
-        for (Waiter waiter :
-                waiters.takeBehind(topic, queueId, nextOffset, () -> tagsCode(topic, queueId, nextOffset - 1))) {
-            offer(waiter);
-        }
+        polls.arrived(topic, queueId, nextOffset);
     }
 
-    private OptionalLong tagsCode(String topic, int queueId, long offset) {
-        try {
-            return store.tagsCode(topic, queueId, offset);
-        } catch (IOException unreadable) {
-            // The read that follows meets the same and tells the client.
-            return OptionalLong.empty();
-        }
-    }
-
-    /** Gives a waiter that was taken out what there is for it, or puts it back. */
-    private void offer(Waiter waiter) {
-        look(waiter, found -> offer(waiter, found));
-    }
-
-    /** Looks what there is for a waiter that was taken out; its thread is whose message came, and does not wait for the disk. */
-    private void look(Waiter waiter, Consumer<Found> then) {
-        try {
-            Found found = look(waiter.request(), waiter.offset(), waiter.tags(), false);
-            if (found != null) {
-                then.accept(found);
-                return;
-            }
-            readerOf(waiter.tags()).execute(() -> {
-                try {
-                    then.accept(read(waiter.request(), waiter.offset(), waiter.tags()));
-                } catch (RuntimeException failure) {
-                    waiter.answer().completeExceptionally(failure);
-                }
-            });
-        } catch (RuntimeException failure) {
-            waiter.answer().completeExceptionally(failure);
-        }
-    }
-
-    private void offer(Waiter waiter, Found found) {
-        boolean nothing =
-                found.status() == Found.Status.OFFSET_OVERFLOW_ONE || found.status() == Found.Status.NO_MATCHED_MESSAGE;
-        if (!nothing || waiter.isOver(clock.monotonicNanos())) {
-            waiter.answer().complete(reply(waiter.request(), waiter.connection(), found));
-            return;
-        }
-        waiter.moveTo(found.next());
-        hold(waiter);
-    }
-
-    private void answerOverdue() {
+    private void resumeEarlyPulls() {
         long now = clock.monotonicNanos();
-        waiters.takeAll(waiter -> waiter.isOver(now)).forEach(this::giveUp);
-        // One that was taken for lost is a member again without a heartbeat.
+        // A consumer that was taken for lost is a member again without a heartbeat.
         early.take(pull -> now - pull.deadlineNanos() >= 0 || !pull.connection().isOpen() || !isEarly(pull))
                 .forEach(this::pullAfterAll);
     }
 
-    /** Answers all that are held that there is nothing, and holds none any more: the broker stops. */
+    /** Responds to all long polls and holds none any more, because the broker stops. */
     public void releaseAll() {
-        released = true;
-        waiters.takeAll(waiter -> true).forEach(this::giveUp);
+        polls.releaseAll();
         early.take(pull -> true).forEach(this::pullAfterAll);
-    }
-
-    private void giveUp(Waiter waiter) {
-        if (!isSentElsewhere(waiter)) {
-            look(waiter, found -> waiter.answer().complete(reply(waiter.request(), waiter.connection(), found)));
-        }
-    }
-
-    private Found read(PullMessage request, long offset, TagSelection tags) {
-        return Objects.requireNonNull(look(request, offset, tags, true));
-    }
-
-    /** Reads from the store; null when that would have to wait for the disk or run an SQL92 filter, and may not. */
-    private @Nullable Found look(PullMessage request, long offset, TagSelection tags, boolean mayWait) {
-        if (tags.isSql() && !mayWait) {
-            return null;
-        }
-        Integer asked = request.maxBytes();
-        int bytes = asked == null || asked <= 0 ? MOST_BYTES : asked;
-        TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
-        if (tags.isSql()) {
-            filter = filters.forRead(request.topic(), tags::sqlFor);
-        }
-        long began = clock.monotonicNanos();
-        try {
-            String topic = request.topic();
-            int most = request.has(PullMessage.BULK) ? MessageStore.NO_COUNT_LIMIT : Math.max(1, request.maxMessages());
-            Found found = mayWait
-                    ? store.read(topic, request.queueId(), offset, most, bytes, filter)
-                    : store.readFromMemory(topic, request.queueId(), offset, most, bytes, filter);
-            long nanos = clock.monotonicNanos() - began;
-            if (found != null) {
-                observer.looked(found.status() == Found.Status.FOUND, nanos);
-            }
-            return found;
-        } catch (IOException failure) {
-            throw unreadable(failure);
-        }
-    }
-
-    private static RequestFailed unreadable(IOException failure) {
-        return new RequestFailed(ResponseCode.SYSTEM_ERROR, "store getMessage return null: " + failure.getMessage());
-    }
-
-    private long maxOffset(PullMessage request) {
-        try {
-            return store.maxOffset(request.topic(), request.queueId());
-        } catch (IOException unreadable) {
-            // The read that follows meets the same and tells the client.
-            return Long.MAX_VALUE;
-        }
-    }
-
-    private Reply reply(PullMessage request, Connection connection, Found found) {
-        PullMessage.Answer answer = new PullMessage.Answer(0, found.next(), found.min(), found.max());
-        progress.pulled(
-                request.consumerGroup(),
-                request.topic(),
-                request.queueId(),
-                request.queueOffset(),
-                found.next(),
-                connection.id());
-        int code = answerCode(found.status(), request.queueOffset());
-        if (code != ResponseCode.SUCCESS) {
-            found.release();
-            return new Reply(code, found.status().name(), answer.toExt(), Command.NO_BODY);
-        }
-        observer.given(request.consumerGroup(), request.topic(), request.queueId(), found.messages(), found.bytes());
-        return new Reply(
-                code,
-                found.status().name(),
-                answer.toExt(),
-                Command.NO_BODY,
-                new LentBody(found.buffers(), found::release));
-    }
-
-    private Reply moved(PullMessage request, long offset) {
-        return at(request, offset, ResponseCode.PULL_OFFSET_MOVED, "OFFSET_RESET");
-    }
-
-    /** Says where to go on, without a message. */
-    private Reply at(PullMessage request, long offset, int code, String why) {
-        try {
-            long min = store.minOffset(request.topic(), request.queueId());
-            long max = store.maxOffset(request.topic(), request.queueId());
-            PullMessage.Answer answer = new PullMessage.Answer(0, offset, min, max);
-            return new Reply(code, why, answer.toExt(), Command.NO_BODY);
-        } catch (IOException failure) {
-            throw unreadable(failure);
-        }
-    }
-
-    /** Source: the original's {@code PullMessageProcessor.composeResponseHeader}. */
-    private static int answerCode(Found.Status status, long asked) {
-        return switch (status) {
-            case FOUND -> ResponseCode.SUCCESS;
-            case NO_MATCHED_MESSAGE -> ResponseCode.PULL_RETRY_IMMEDIATELY;
-            case NO_MATCHED_LOGIC_QUEUE, NO_MESSAGE_IN_QUEUE ->
-                asked == 0 ? ResponseCode.PULL_NOT_FOUND : ResponseCode.PULL_OFFSET_MOVED;
-            case OFFSET_OVERFLOW_ONE -> ResponseCode.PULL_NOT_FOUND;
-            case OFFSET_OVERFLOW_BADLY, OFFSET_TOO_SMALL -> ResponseCode.PULL_OFFSET_MOVED;
-        };
     }
 }

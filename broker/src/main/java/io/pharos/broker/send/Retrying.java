@@ -137,6 +137,11 @@ public final class Retrying {
         return sendBack(request, record, retries, dead, host, creating);
     }
 
+    /** Copies a message to its group's dead letter topic, by the same path as a send-back. May wait for the disk. */
+    public CompletionStage<Reply> deadLetter(String group, long physicalOffset, String host, Executor creating) {
+        return sendBack(new SendBack(physicalOffset, group, -1, null, null, false, null), host, creating);
+    }
+
     private CompletionStage<Reply> sendBack(
             SendBack request, MessageRecord record, int retries, boolean dead, String host, Executor creating) {
         String name = (dead ? Names.DEAD_LETTERS : Names.RETRY) + request.group();

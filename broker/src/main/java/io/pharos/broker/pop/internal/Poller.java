@@ -1,17 +1,23 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.queue.internal.LongPoll;
+import io.pharos.broker.queue.internal.LongPollQuota;
+import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.route.Names;
+import io.pharos.store.QueueName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * Serves the polls of one group in one topic, one at a time, and holds those that must wait. Whichever thread finds the
  * poller idle runs it, and passes it on when a poll needs the disk or a filter. Thread-safe.
  */
-final class Poller {
+final class Poller implements LongPoll {
     private static final int POLLS_PER_TURN = 16;
     private static final long ALIGN_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final GroupTopic key;
     private final PopContext context;
-    private final PollQuota quota;
-    private final AtomicInteger slots = new AtomicInteger();
+    private final LongPollQuota quota;
+    private final Consumer<Poller> onRetired;
 
     /** Polls that have not been tried yet. */
     private final Deque<Poll> fresh = new ArrayDeque<>();
@@ -47,10 +53,45 @@ final class Poller {
     private long alignedNanos;
     private int rotation = ThreadLocalRandom.current().nextInt(1 << 16);
 
-    Poller(GroupTopic key, PopContext context, PollQuota quota) {
+    /** {@code onRetired} is called when it has no polls left, and accepts no more. */
+    Poller(GroupTopic key, PopContext context, LongPollQuota quota, Consumer<Poller> onRetired) {
         this.key = key;
         this.context = context;
         this.quota = quota;
+        this.onRetired = onRetired;
+    }
+
+    /** The group's topic, and the topic of its retries. */
+    private List<QueueName> awaited() {
+        return List.of(
+                new QueueName(key.topic(), LongPolls.ANY_QUEUE),
+                new QueueName(Names.RETRY + key.group() + "+" + key.topic(), LongPolls.ANY_QUEUE));
+    }
+
+    /** Before the first poll, so that no arrival during a read is missed. */
+    void register() {
+        awaited().forEach(queue -> context.polls().add(queue, this));
+    }
+
+    /** Ends all waiting polls, and leaves the registry. */
+    void close() {
+        release();
+        awaited().forEach(queue -> context.polls().remove(queue, this));
+    }
+
+    @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
+    public boolean isWokenBy(long nextOffset, OptionalLong lastTagsCode) {
+        return true;
+    }
+
+    @Override
+    public boolean isDue(long nowNanos) {
+        return true;
     }
 
     /** Returns false if this poller is retired, so that the caller needs a new one. */
@@ -59,13 +100,16 @@ final class Poller {
             if (retired) {
                 return false;
             }
-            quota.acquire(slots.get(), poll.slots());
-            slots.addAndGet(poll.slots());
+            if (!quota.hasRoomFor(this, poll.slots())) {
+                throw new RequestFailed(
+                        PopCodes.POLLING_FULL,
+                        "too many pops wait on this broker (" + quota.used() + " of " + quota.capacity() + ", "
+                                + quota.usedBy(this) + " of this group and topic); use fewer concurrent receive calls");
+            }
+            quota.acquire(this, poll.slots());
         }
-        CompletableFuture<?> unused = poll.result().whenComplete((result, failure) -> {
-            slots.addAndGet(-poll.slots());
-            quota.release(poll.slots());
-        });
+        CompletableFuture<?> unused =
+                poll.result().whenComplete((result, failure) -> quota.release(this, poll.slots()));
         if (poll.request().ordered()) {
             hasOrderedPolls = true;
         }
@@ -84,7 +128,8 @@ final class Poller {
     }
 
     /** A message may have become available. */
-    void wakeUp() {
+    @Override
+    public void wake() {
         synchronized (this) {
             signalled = running || !waiting.isEmpty();
             if (running || !signalled) {
@@ -98,38 +143,43 @@ final class Poller {
     /** An acknowledgement may have unblocked a queue. */
     void acknowledged() {
         if (hasOrderedPolls) {
-            wakeUp();
+            wake();
         }
     }
 
     /** The consumer offsets were changed from outside. */
     void realign() {
         mustAlign = true;
-        wakeUp();
+        wake();
     }
 
     void wakeUpIfLeasesExpired(long nowMillis) {
-        if (slots.get() > 0
+        if (quota.usedBy(this) > 0
                 && context.state().of(key).values().stream().anyMatch(queue -> queue.mayHaveExpired(nowMillis))) {
-            wakeUp();
+            wake();
         }
     }
 
-    /** Ends the polls that have waited long enough, and returns whether the poller has retired for lack of work. */
-    boolean expire(long nowNanos) {
+    /** Also retires the poller if it has no work. */
+    @Override
+    public void expire(long nowNanos) {
         List<Poll> overdue = new ArrayList<>();
         boolean idle;
         synchronized (this) {
             waiting.removeIf(poll -> (stopped || poll.isOverdue(nowNanos)) && overdue.add(poll));
-            idle = !running && slots.get() == 0;
+            idle = !retired && !running && quota.usedBy(this) == 0;
             retired |= idle;
         }
         overdue.forEach(poll -> poll.result().complete(Popped.NOTHING));
-        return idle;
+        if (idle) {
+            awaited().forEach(queue -> context.polls().remove(queue, this));
+            onRetired.accept(this);
+        }
     }
 
     /** Ends all waiting polls, and holds no more. */
-    void stop() {
+    @Override
+    public void release() {
         stopped = true;
         expire(0);
     }
@@ -197,7 +247,7 @@ final class Poller {
         long nowNanos = context.setup().clock().monotonicNanos();
         if (poll.notifyOnly() || mustAlign || nowNanos - alignedNanos > ALIGN_PERIOD_NANOS) {
             if (!lane.allows(Lane.DISK)
-                    && all.stream().anyMatch(queue -> context.store().isUnopened(queue.topic(), queue.queueId()))) {
+                    && all.stream().anyMatch(queue -> context.source().isUnopened(queue.topic(), queue.queueId()))) {
                 return passOn(poll, Lane.DISK);
             }
             if (poll.notifyOnly()) {
@@ -240,7 +290,7 @@ final class Poller {
 
     private boolean pop(Poll poll, Lane lane, List<GroupQueue> queues) throws IOException {
         boolean mayLeaseNew = context.hasRoomForLeases(key);
-        PopPlan plan = new PopPlan(context, poll, lane, this::wakeUp);
+        PopPlan plan = new PopPlan(context, poll, lane, this::wake);
         boolean hasNewQueues = false;
         int first = rotation++ & Integer.MAX_VALUE;
         try {
@@ -282,7 +332,7 @@ final class Poller {
                             + " acknowledge them, or raise the broker's PHAROS_HEAP");
         }
         if (needed != null) {
-            wakeUp();
+            wake();
         }
         hold(poll);
         return true;
@@ -309,7 +359,7 @@ final class Poller {
         for (GroupQueue queue :
                 PopService.select(all, key.topic(), poll.request().queueId())) {
             PopQueue.Offer offer = PopService.preview(context, queue, nowMillis, poll);
-            long max = context.store().maxOffset(queue.topic(), queue.queueId());
+            long max = context.source().maxOffset(queue.topic(), queue.queueId());
             available += offer.due().size() + (offer.next() < 0 ? 0 : Math.max(0, max - offer.next()));
         }
         if (available > 0) {
@@ -322,7 +372,9 @@ final class Poller {
 
     private void hold(Poll poll) {
         synchronized (this) {
-            if (!stopped && !poll.isOverdue(context.setup().clock().monotonicNanos())) {
+            if (!stopped
+                    && !context.polls().isReleased()
+                    && !poll.isOverdue(context.setup().clock().monotonicNanos())) {
                 waiting.add(poll);
                 if (poll.seesEverything()) {
                     waiting.addAll(woken);

@@ -1,11 +1,16 @@
 package io.pharos.broker.pop.internal;
 
-import io.pharos.store.MessageStore;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.QueueSource;
 import java.util.concurrent.Executor;
 
 /** The parts that all pops share. */
 record PopContext(
-        PopState state, PopLog log, PopOffsets offsets, MessageStore store, PopRules rules, PopService.Setup setup) {
+        PopState state, PopLog log, PopOffsets offsets, LongPolls polls, PopRules rules, PopService.Setup setup) {
+    QueueSource source() {
+        return polls.source();
+    }
+
     Executor executor(Lane lane) {
         return switch (lane) {
             case EVENT_LOOP -> setup.loop();

@@ -1,11 +1,11 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.queue.internal.QueueRead;
+import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
-import io.pharos.store.Found;
-import io.pharos.store.MessageStore;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,7 @@ final class PopPlan {
     private final Runnable wakeUp;
     private final long nowMillis;
     private final List<Part> parts = new ArrayList<>();
-    private final List<Found> reads = new ArrayList<>();
+    private final List<ReadResult> reads = new ArrayList<>();
     private long popTime;
     private int messages;
     private int bytes;
@@ -106,7 +106,7 @@ final class PopPlan {
         int maxRetries = context.rules().maxRetries(key.group());
         List<Popped.Delivery> again = new ArrayList<>();
         for (Lease lease : offer.due()) {
-            Found found = bytes < MAX_BYTES ? read(key, lease.offset(), 1, TagFilter.ALL) : null;
+            ReadResult found = bytes < MAX_BYTES ? read(key, lease.offset(), 1, TagFilter.ALL) : null;
             if (found == null) {
                 break;
             }
@@ -138,7 +138,7 @@ final class PopPlan {
     }
 
     private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
-        long max = context.store().maxOffset(key.topic(), key.queueId());
+        long max = context.source().maxOffset(key.topic(), key.queueId());
         if (offer.next() >= max) {
             return;
         }
@@ -147,7 +147,7 @@ final class PopPlan {
             return;
         }
         TagFilter filter = poll.filter().forRead(key.topic(), context.setup().filters());
-        Found found = read(key, offer.next(), poll.request().maxMessages() - messages, filter);
+        ReadResult found = read(key, offer.next(), poll.request().maxMessages() - messages, filter);
         if (found == null || found.next() <= offer.next()) {
             return;
         }
@@ -171,11 +171,12 @@ final class PopPlan {
     }
 
     /** Null if this thread may not wait for the disk. */
-    private @Nullable Found read(GroupQueue key, long offset, int max, TagFilter filter) throws IOException {
-        MessageStore store = context.store();
-        Found found = lane.allows(Lane.DISK)
-                ? store.read(key.topic(), key.queueId(), offset, max, MAX_BYTES, filter)
-                : store.readFromMemory(key.topic(), key.queueId(), offset, max, MAX_BYTES, filter);
+    private @Nullable ReadResult read(GroupQueue key, long offset, int max, TagFilter filter) throws IOException {
+        QueueRead read = new QueueRead(key.topic(), key.queueId(), offset, max, MAX_BYTES, filter);
+        ReadResult found = lane.allows(Lane.DISK)
+                ? context.source().readBlocking(read)
+                : context.source().readNow(read);
+
         if (found != null) {
             reads.add(found);
         } else if (needed != Lane.FILTER) {
@@ -246,7 +247,7 @@ final class PopPlan {
 
     /** Ends a plan that delivers nothing. */
     void abandon() {
-        reads.forEach(Found::release);
+        reads.forEach(ReadResult::release);
         context.log().flush();
     }
 
@@ -269,7 +270,7 @@ final class PopPlan {
         context.log().flush();
         return all.whenComplete((done, failure) -> {
                     if (failure != null || delivered.isEmpty()) {
-                        reads.forEach(Found::release);
+                        reads.forEach(ReadResult::release);
                     }
                 })
                 .thenApply(done -> new Popped(popTime, delivered, remaining, reads));

@@ -4,6 +4,10 @@ import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.queue.internal.LongPollQuota;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.QueueRead;
+import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
@@ -16,11 +20,8 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Records;
-import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
-import io.pharos.store.ArrivalListener;
-import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
@@ -32,24 +33,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Pop, acknowledgement and change of invisible time. Each takes effect once it is confirmed in the log. Thread-safe. */
-public final class PopService implements ArrivalListener, MasterService {
+public final class PopService implements MasterService {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long MAX_POLL_MILLIS = Duration.ofMinutes(2).toMillis();
     private static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(30).toMillis();
     private static final int PEEK_BYTES = 256 * 1024;
 
     private final PopContext context;
-    private final PollQuota quota;
+    private final LongPollQuota quota;
 
-    /** By topic and group. */
-    private final Map<String, Map<String, Poller>> pollers = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, Poller> pollers = new ConcurrentHashMap<>();
 
     private volatile boolean master;
-    private volatile boolean released;
+
     private volatile Scheduler.@Nullable Cancellation ticking;
 
     /**
@@ -77,12 +76,13 @@ public final class PopService implements ArrivalListener, MasterService {
             Limits limits,
             LogLimiter noise) {}
 
-    public PopService(MessageStore store, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
+    public PopService(
+            MessageStore store, LongPolls polls, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
         PopState state = new PopState();
         PopLog log = new PopLog(state, writer);
         PopOffsets popOffsets = new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, setup.noise);
-        context = new PopContext(state, log, popOffsets, store, rules, setup);
-        quota = new PollQuota(setup.limits.polls);
+        context = new PopContext(state, log, popOffsets, polls, rules, setup);
+        quota = new LongPollQuota(setup.limits.polls);
     }
 
     /** To be registered with the state log. */
@@ -105,14 +105,8 @@ public final class PopService implements ArrivalListener, MasterService {
             ticking.cancel();
             ticking = null;
         }
-        forEachPoller(Poller::stop);
+        pollers.values().forEach(Poller::close);
         pollers.clear();
-    }
-
-    /** Ends all waiting polls and holds no more, because the broker stops. */
-    public void releaseAll() {
-        released = true;
-        forEachPoller(Poller::stop);
     }
 
     /** Brings the consumer offsets up to date now. */
@@ -162,7 +156,8 @@ public final class PopService implements ArrivalListener, MasterService {
             PopMessage request, PopFilter filter, boolean notifyOnly, Connection consumer) {
         checkMaster();
         List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
-        long waitMillis = released ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
+        long waitMillis =
+                context.polls().isReleased() ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
         long deadline = context.setup().clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         Poll poll = new Poll(request, filter, notifyOnly, deadline, consumer, new CompletableFuture<>());
         if (ticking == null) {
@@ -177,25 +172,18 @@ public final class PopService implements ArrivalListener, MasterService {
     }
 
     private @Nullable Poller findPoller(String group, String topic) {
-        return pollers.getOrDefault(topic, Map.of()).get(group);
+        return pollers.get(new GroupTopic(group, topic));
     }
 
     private synchronized Poller replacePoller(GroupTopic key, @Nullable Poller retired) {
         checkMaster();
-        Map<String, Poller> byGroup = pollers.computeIfAbsent(key.topic(), topic -> new ConcurrentHashMap<>());
-        Poller current = byGroup.get(key.group());
+        Poller current = pollers.get(key);
         if (current == null || current.equals(retired)) {
-            current = new Poller(key, context, quota);
-            byGroup.put(key.group(), current);
+            current = new Poller(key, context, quota, idle -> pollers.remove(key, idle));
+            current.register();
+            pollers.put(key, current);
         }
         return current;
-    }
-
-    private synchronized void removePoller(String group, String topic, Poller retired) {
-        Map<String, Poller> byGroup = pollers.get(topic);
-        if (byGroup != null && byGroup.remove(group, retired) && byGroup.isEmpty()) {
-            pollers.remove(topic);
-        }
     }
 
     /** Acknowledges messages of one delivery. Repeating it succeeds. Those with a valid receipt count in any case. */
@@ -277,25 +265,25 @@ public final class PopService implements ArrivalListener, MasterService {
         List<GroupQueue> all = context.rules().queues(request.group(), topic, request.queueId());
         int max = Math.min(request.maxMessages(), PopMessage.MAX_MESSAGES);
         List<Popped.Delivery> messages = new ArrayList<>();
-        List<Found> reads = new ArrayList<>();
+        List<ReadResult> reads = new ArrayList<>();
         long nowMillis = context.setup().clock.wallMillis();
         long remaining = 0;
         int bytes = 0;
         try {
             for (GroupQueue queue : select(all, topic, request.queueId())) {
                 PopQueue.Offer offer = preview(context, queue, nowMillis, null);
-                long next = Math.max(offer.next(), context.store().minOffset(queue.topic(), queue.queueId()));
-                remaining += offer.due().size() + context.store().maxOffset(queue.topic(), queue.queueId()) - next;
+                long next = Math.max(offer.next(), context.source().minOffset(queue.topic(), queue.queueId()));
+                remaining += offer.due().size() + context.source().maxOffset(queue.topic(), queue.queueId()) - next;
                 for (int i = 0; i <= offer.due().size() && messages.size() < max && bytes < PEEK_BYTES; i++) {
                     Lease due = i < offer.due().size() ? offer.due().get(i) : null;
-                    Found found = context.store()
-                            .read(
+                    ReadResult found = context.source()
+                            .readBlocking(new QueueRead(
                                     queue.topic(),
                                     queue.queueId(),
                                     due == null ? next : due.offset(),
                                     due == null ? max - messages.size() : 1,
                                     PEEK_BYTES,
-                                    TagFilter.ALL);
+                                    TagFilter.ALL));
                     reads.add(found);
                     bytes += found.bytes();
                     found.buffers().stream()
@@ -305,7 +293,7 @@ public final class PopService implements ArrivalListener, MasterService {
                 }
             }
         } catch (IOException failure) {
-            reads.forEach(Found::release);
+            reads.forEach(ReadResult::release);
             throw unreadable(failure);
         }
         return new Popped(0, messages, Math.max(0, remaining - messages.size()), reads);
@@ -396,20 +384,6 @@ public final class PopService implements ArrivalListener, MasterService {
                 : CompletableFuture.completedFuture(null);
     }
 
-    @Override
-    public void arrived(String topic, int queueId, long nextOffset) {
-        Map<String, Poller> byGroup = pollers.get(topic);
-        if (byGroup != null) {
-            byGroup.values().forEach(Poller::wakeUp);
-        }
-        int plus = topic.startsWith(Names.RETRY) ? topic.indexOf('+') : -1;
-        Poller retrying =
-                plus < 0 ? null : findPoller(topic.substring(Names.RETRY.length(), plus), topic.substring(plus + 1));
-        if (retrying != null) {
-            retrying.wakeUp();
-        }
-    }
-
     private synchronized void startTicking() {
         if (master && ticking == null) {
             ticking = context.setup().timer.every(TICK, this::tick);
@@ -418,19 +392,8 @@ public final class PopService implements ArrivalListener, MasterService {
 
     private void tick() {
         long nowMillis = context.setup().clock.wallMillis();
-        long nowNanos = context.setup().clock.monotonicNanos();
-        pollers.forEach((topic, byGroup) -> byGroup.forEach((group, poller) -> {
-            if (poller.expire(nowNanos)) {
-                removePoller(group, topic, poller);
-            } else {
-                poller.wakeUpIfLeasesExpired(nowMillis);
-            }
-        }));
+        pollers.values().forEach(poller -> poller.wakeUpIfLeasesExpired(nowMillis));
         publishOffsets();
-    }
-
-    private void forEachPoller(Consumer<Poller> action) {
-        pollers.values().forEach(byGroup -> byGroup.values().forEach(action));
     }
 
     private void checkMaster() {

@@ -1,7 +1,7 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.Found;
 import java.util.List;
 
 /**
@@ -10,7 +10,7 @@ import java.util.List;
  * @param deliveries grouped by queue, in order of offset within each
  * @param remaining messages in the examined queues that were never delivered
  */
-record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Found> reads) {
+record Popped(long popTime, List<Delivery> deliveries, long remaining, List<ReadResult> reads) {
     static final Popped NOTHING = new Popped(0, List.of(), 0, List.of());
 
     /**
@@ -21,6 +21,6 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Foun
     record Delivery(GroupQueue queue, MessageRecord record, int retries) {}
 
     void release() {
-        reads.forEach(Found::release);
+        reads.forEach(ReadResult::release);
     }
 }

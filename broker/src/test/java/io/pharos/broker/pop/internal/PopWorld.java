@@ -4,6 +4,8 @@ import io.pharos.base.FileOps;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.QueueBounds;
+import io.pharos.broker.queue.internal.LocalQueues;
+import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.protocol.message.Host;
@@ -50,6 +52,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     PopService service;
 
     private final MessageStore store;
+    private final LongPolls polls;
     private final PopService.Limits limits;
     private final Deque<Unconfirmed> unconfirmed = new ArrayDeque<>();
     private final List<ByteBuffer> sinceSnapshot = new ArrayList<>();
@@ -65,9 +68,15 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
                 ReadLimits.DEFAULT,
                 1L << 30,
                 clock,
-                (topic, queueId, next) -> service.arrived(topic, queueId, next));
+                (topic, queueId, next) -> arrived(topic, queueId, next));
+        polls = new LongPolls(new LocalQueues(store), clock);
+        polls.start(timer);
         offsets = Offsets.open(directory.resolve("offsets.json"), FileOps.system(), this, clock, 1_000);
         start();
+    }
+
+    private void arrived(String topic, int queueId, long next) {
+        polls.arrived(topic, queueId, next);
     }
 
     static String idOf(MessageRecord record) {
@@ -100,6 +109,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     PopService newService(StateWriter writer) throws IOException {
         PopService fresh = new PopService(
                 store,
+                polls,
                 writer,
                 offsets,
                 this,

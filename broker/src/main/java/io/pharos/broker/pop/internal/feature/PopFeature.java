@@ -25,6 +25,7 @@ import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.pull.internal.feature.PullFeature;
+import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.send.Retrying;
@@ -41,7 +42,6 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.QueryAssignment;
-import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
@@ -97,6 +97,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
             Groups groups,
             Offsets offsets,
             ClientsFeature clients,
+            LongPolls polls,
             PullFeature pull,
             Retrying retrying,
             Statistics statistics,
@@ -118,6 +119,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL));
         service = new PopService(
                 store,
+                polls,
                 storage.state(),
                 offsets,
                 this,
@@ -138,7 +140,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         broker.state(service.component());
         broker.state(modes);
         broker.masterService(service);
-        broker.onArrival(service);
+
         enterRequests(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
@@ -157,7 +159,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
             metrics.server().gauge("pharos_held_pops", "Pops that wait for messages.", service::waitingPolls);
         });
         broker.onStop(StopStage.FLUSH, report -> service.publishOffsets());
-        broker.onStop(StopStage.RELEASE, report -> service.releaseAll());
+
         broker.onStop(StopStage.QUIESCE, report -> service.publishOffsets());
     }
 
@@ -211,11 +213,6 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 .flatMap(entry -> Stream.of(Resource.group(entry.group()), Resource.topic(entry.topic())))
                 .distinct()
                 .toList();
-    }
-
-    /** Ends all waiting pops. */
-    public void releaseAll() {
-        service.releaseAll();
     }
 
     @Override
@@ -280,9 +277,8 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
 
     @Override
     public CompletionStage<?> deadLetter(String group, long physicalOffset, String host) {
-        SendBack request = new SendBack(physicalOffset, group, -1, null, null, false, null);
         return CompletableFuture.supplyAsync(
-                        () -> retrying.sendBack(request, host, threads.creating()), threads.lookups())
+                        () -> retrying.deadLetter(group, physicalOffset, host, threads.creating), threads.lookups)
                 .thenCompose(Function.identity());
     }
 }

@@ -16,6 +16,7 @@ import io.pharos.broker.pull.PullHandlers;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.pull.PullSettings;
 import io.pharos.broker.pull.Pulling;
+import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.settings.internal.LiveConfig;
@@ -43,6 +44,7 @@ public final class PullFeature implements Feature {
     public PullFeature(
             FeatureContext context,
             MessageStore store,
+            LongPolls polls,
             Topics topics,
             Offsets offsets,
             ClientsFeature clients,
@@ -67,14 +69,15 @@ public final class PullFeature implements Feature {
                 context.clock(),
                 statistics,
                 reading,
-                filters);
+                filters,
+                polls);
         configure(config.get());
     }
 
     @Override
     public void contribute(Contributions broker) {
         new PullHandlers(pulling).enter(broker.requests(describe(PullMessage.SPEC), describe(PullMessage.LITE)));
-        broker.onArrival(pulling);
+
         broker.onConfigure(this::configure);
         broker.metrics(metrics ->
                 metrics.server().gauge("pharos_held_pulls", "Pulls that wait for messages.", pulling::waiting));

@@ -1,0 +1,207 @@
+package io.pharos.broker.pull;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.queue.internal.LongPoll;
+import io.pharos.broker.queue.internal.LongPollQuota;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Connection;
+import io.pharos.store.Found;
+import io.pharos.store.QueueName;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The pulls that wait for messages. Thread-safe. */
+final class HeldPulls {
+    /** Characters of a subscription for which a pull takes another slot. */
+    private static final int CHARS_PER_SLOT = 128;
+
+    private final LongPolls polls;
+    private final LongPollQuota quota;
+    private final PullReader reader;
+    private final Function<PullMessage, OptionalLong> resets;
+    private final Clock clock;
+    private final AtomicInteger size = new AtomicInteger();
+
+    /** {@code resets} gives the offset to which a pull's group was reset, unless the pull is there. */
+    HeldPulls(
+            LongPolls polls,
+            LongPollQuota quota,
+            PullReader reader,
+            Function<PullMessage, OptionalLong> resets,
+            Clock clock) {
+        this.polls = polls;
+        this.quota = quota;
+        this.reader = reader;
+        this.resets = resets;
+        this.clock = clock;
+    }
+
+    /** The slots that a pull takes while it waits, by the memory that it keeps. */
+    static int slots(PullMessage request) {
+        String subscription = request.subscription();
+        return 1 + (subscription == null ? 0 : subscription.length() / CHARS_PER_SLOT);
+    }
+
+    int size() {
+        return size.get();
+    }
+
+    /** Holds a pull until there is a message at or after an offset. */
+    CompletionStage<Reply> hold(
+            PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
+        if (!quota.hasRoomFor(connection.id(), slots(request))) {
+            // An empty response would make the consumer ask again at once, and for ever.
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_BUSY,
+                    "too many pulls wait here, " + size.get()
+                            + " of all consumers: no place for one more of this connection");
+        }
+        Held pull = new Held(request, connection, tags, offset, deadlineNanos);
+        pull.register();
+        return pull.response;
+    }
+
+    /** A group's offset in a queue was reset. */
+    void reset(String group, QueueName queue) {
+        for (Held pull : polls.removeIf(
+                queue, Held.class, held -> held.request.consumerGroup().equals(group))) {
+            if (!pull.followsReset()) {
+                pull.wake();
+            }
+        }
+    }
+
+    /** A topic's queues are gone, so its pulls continue at the start of a new topic of that name. */
+    void deleted(String topic) {
+        for (QueueName queue : polls.queues()) {
+            if (queue.topic().equals(topic)) {
+                polls.removeIf(queue, Held.class, held -> held.offset > 0).forEach(pull -> pull.moveTo(0));
+            }
+        }
+    }
+
+    private final class Held implements LongPoll {
+        private final PullMessage request;
+        private final Connection connection;
+        private final TagSelection tags;
+        private final long deadlineNanos;
+        private final CompletableFuture<Reply> response = new CompletableFuture<>();
+
+        /** The first offset that it has not been offered. It advances over messages that the filter rejects. */
+        private volatile long offset;
+
+        Held(PullMessage request, Connection connection, TagSelection tags, long offset, long deadlineNanos) {
+            this.request = request;
+            this.connection = connection;
+            this.tags = tags;
+            this.offset = offset;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void register() {
+            QueueName queue = new QueueName(request.topic(), request.queueId());
+            size.incrementAndGet();
+            quota.acquire(connection.id(), slots(request));
+            polls.add(queue, this);
+            // What happened between the read and the registration has woken nobody.
+            if ((polls.isReleased() || resets.apply(request).isPresent()) && polls.remove(queue, this)) {
+                release();
+            } else if (reader.maxOffset(request) != offset && polls.remove(queue, this)) {
+                wake();
+            }
+        }
+
+        @Override
+        public void removed() {
+            size.decrementAndGet();
+            quota.release(connection.id(), slots(request));
+        }
+
+        @Override
+        public boolean isWokenBy(long nextOffset, OptionalLong lastTagsCode) {
+            if (offset == nextOffset - 1 && lastTagsCode.isPresent() && !tags.matches(lastTagsCode.getAsLong())) {
+                offset = nextOffset;
+            }
+            return offset < nextOffset;
+        }
+
+        @Override
+        public boolean isDue(long nowNanos) {
+            return nowNanos - deadlineNanos >= 0 || !connection.isOpen();
+        }
+
+        @Override
+        public void wake() {
+            read(result -> {
+                boolean nothing = result.status() == Found.Status.OFFSET_OVERFLOW_ONE
+                        || result.status() == Found.Status.NO_MATCHED_MESSAGE;
+                if (nothing && !isDue(clock.monotonicNanos())) {
+                    offset = result.next();
+                    register();
+                } else {
+                    respond(result);
+                }
+            });
+        }
+
+        @Override
+        public void expire(long nowNanos) {
+            release();
+        }
+
+        @Override
+        public void release() {
+            if (!followsReset()) {
+                read(this::respond);
+            }
+        }
+
+        private void respond(ReadResult result) {
+            response.complete(reader.reply(request, connection, result));
+        }
+
+        /** Sends the consumer to where its group was reset; false if there is no such reset. */
+        boolean followsReset() {
+            OptionalLong reset = resets.apply(request);
+            reset.ifPresent(this::moveTo);
+            return reset.isPresent();
+        }
+
+        void moveTo(long target) {
+            try {
+                response.complete(reader.moved(request, target));
+            } catch (RequestFailed failure) {
+                response.completeExceptionally(failure);
+            }
+        }
+
+        /** Never blocks, because the thread may be a producer's. */
+        private void read(Consumer<ReadResult> then) {
+            try {
+                ReadResult result = reader.readNow(request, offset, tags);
+                if (result != null) {
+                    then.accept(result);
+                    return;
+                }
+                CompletableFuture<?> unused = CompletableFuture.completedFuture(offset)
+                        .thenComposeAsync(from -> reader.read(request, from, tags), reader.executorFor(tags))
+                        .thenAccept(then)
+                        .exceptionally(failure -> {
+                            response.completeExceptionally(failure);
+                            return null;
+                        });
+            } catch (RuntimeException failure) {
+                response.completeExceptionally(failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.pharos.broker.pull;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.queue.internal.QueueRead;
+import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.LentBody;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Connection;
+import io.pharos.store.Found;
+import io.pharos.store.MessageStore;
+import io.pharos.store.TagFilter;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the messages for pulls, and encodes the responses. Thread-safe. */
+final class PullReader {
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    private final QueueSource source;
+    private final Progress progress;
+    private final PullObserver observer;
+    private final SqlFilters filters;
+    private final Executor disk;
+    private final Clock clock;
+
+    PullReader(
+            QueueSource source,
+            Progress progress,
+            PullObserver observer,
+            SqlFilters filters,
+            Executor disk,
+            Clock clock) {
+        this.source = source;
+        this.progress = progress;
+        this.observer = observer;
+        this.filters = filters;
+        this.disk = disk;
+        this.clock = clock;
+    }
+
+    /** Where a read that may block runs. */
+    Executor executorFor(TagSelection tags) {
+        return tags.isSql() ? filters.executor() : disk;
+    }
+
+    /** Null if the read would wait for the disk or run an SQL92 filter. */
+    @Nullable
+    ReadResult readNow(PullMessage request, long offset, TagSelection tags) {
+        if (tags.isSql()) {
+            return null;
+        }
+        long began = clock.monotonicNanos();
+        try {
+            ReadResult result = source.readNow(readOf(request, offset, tags));
+            return result == null ? null : observed(result, began);
+        } catch (IOException failure) {
+            throw unreadable(failure);
+        }
+    }
+
+    /** To be called on {@link #executorFor}. */
+    CompletableFuture<ReadResult> read(PullMessage request, long offset, TagSelection tags) {
+        long began = clock.monotonicNanos();
+        return source.read(readOf(request, offset, tags), Runnable::run).handle((result, failure) -> {
+            if (failure == null) {
+                return observed(result, began);
+            }
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            throw cause instanceof IOException unreadable ? unreadable(unreadable) : new CompletionException(cause);
+        });
+    }
+
+    private QueueRead readOf(PullMessage request, long offset, TagSelection tags) {
+        Integer asked = request.maxBytes();
+        TagFilter filter = tags.isAll() ? TagFilter.ALL : tags;
+        return new QueueRead(
+                request.topic(),
+                request.queueId(),
+                offset,
+                request.has(PullMessage.BULK) ? MessageStore.NO_COUNT_LIMIT : Math.max(1, request.maxMessages()),
+                asked == null || asked <= 0 ? MAX_BYTES : asked,
+                tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : filter);
+    }
+
+    private ReadResult observed(ReadResult result, long beganNanos) {
+        observer.looked(result.status() == Found.Status.FOUND, clock.monotonicNanos() - beganNanos);
+        return result;
+    }
+
+    private static RequestFailed unreadable(IOException failure) {
+        return new RequestFailed(ResponseCode.SYSTEM_ERROR, "store getMessage return null: " + failure.getMessage());
+    }
+
+    long maxOffset(PullMessage request) {
+        try {
+            return source.maxOffset(request.topic(), request.queueId());
+        } catch (IOException unreadable) {
+            // The read that follows fails too, and tells the client.
+            return Long.MAX_VALUE;
+        }
+    }
+
+    Reply reply(PullMessage request, Connection connection, ReadResult found) {
+        PullMessage.Answer answer = new PullMessage.Answer(0, found.next(), found.min(), found.max());
+        progress.pulled(
+                request.consumerGroup(),
+                request.topic(),
+                request.queueId(),
+                request.queueOffset(),
+                found.next(),
+                connection.id());
+        int code = responseCode(found.status(), request.queueOffset());
+        if (code != ResponseCode.SUCCESS) {
+            found.release();
+            return new Reply(code, found.status().name(), answer.toExt(), Command.NO_BODY);
+        }
+        observer.given(request.consumerGroup(), request.topic(), request.queueId(), found.messages(), found.bytes());
+        return new Reply(
+                code,
+                found.status().name(),
+                answer.toExt(),
+                Command.NO_BODY,
+                new LentBody(found.buffers(), found::release));
+    }
+
+    Reply moved(PullMessage request, long offset) {
+        return at(request, offset, ResponseCode.PULL_OFFSET_MOVED, "OFFSET_RESET");
+    }
+
+    /** A response without messages that says where to continue. */
+    Reply at(PullMessage request, long offset, int code, String why) {
+        try {
+            long min = source.minOffset(request.topic(), request.queueId());
+            long max = source.maxOffset(request.topic(), request.queueId());
+            PullMessage.Answer answer = new PullMessage.Answer(0, offset, min, max);
+            return new Reply(code, why, answer.toExt(), Command.NO_BODY);
+        } catch (IOException failure) {
+            throw unreadable(failure);
+        }
+    }
+
+    /** Source: Apache RocketMQ's {@code PullMessageProcessor.composeResponseHeader}. */
+    static int responseCode(Found.Status status, long asked) {
+        return switch (status) {
+            case FOUND -> ResponseCode.SUCCESS;
+            case NO_MATCHED_MESSAGE -> ResponseCode.PULL_RETRY_IMMEDIATELY;
+            case NO_MATCHED_LOGIC_QUEUE, NO_MESSAGE_IN_QUEUE ->
+                asked == 0 ? ResponseCode.PULL_NOT_FOUND : ResponseCode.PULL_OFFSET_MOVED;
+            case OFFSET_OVERFLOW_ONE -> ResponseCode.PULL_NOT_FOUND;
+            case OFFSET_OVERFLOW_BADLY, OFFSET_TOO_SMALL -> ResponseCode.PULL_OFFSET_MOVED;
+        };
+    }
+}

@@ -1,0 +1,32 @@
+package io.pharos.broker.queue.internal.feature;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.queue.internal.LocalQueues;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.store.MessageStore;
+
+/** The source from which pull and pop read, and the registry in which they wait. */
+public final class QueuesFeature implements Feature {
+    private final Scheduler timer;
+    private final LongPolls polls;
+
+    public QueuesFeature(FeatureContext context, MessageStore store) {
+        timer = context.timer();
+        polls = new LongPolls(new LocalQueues(store), context.clock());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.onArrival(polls);
+        broker.onStart(() -> polls.start(timer));
+        broker.onStop(StopStage.RELEASE, report -> polls.releaseAll());
+    }
+
+    public LongPolls polls() {
+        return polls;
+    }
+}
