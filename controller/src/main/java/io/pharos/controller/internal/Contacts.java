@@ -52,6 +52,14 @@ final class Contacts {
             return heartbeat.log();
         }
 
+        int featureLevel() {
+            return heartbeat.build().featureLevel();
+        }
+
+        int usedLevel() {
+            return Math.min(heartbeat.usedLevel(), featureLevel());
+        }
+
         Health health() {
             return heartbeat.health();
         }

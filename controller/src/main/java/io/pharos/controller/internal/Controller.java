@@ -16,6 +16,7 @@ import io.pharos.protocol.internal.controller.KnowsGroup;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.VoterRequest;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.remoting.BindFailed;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
@@ -246,7 +247,7 @@ public final class Controller implements AutoCloseable {
         String address = leader == null ? null : voters.addresses().get(leader);
         ExtFields fields =
                 new GetControllerMetadata.Answer(voters.group(), leader, address, term >= 0, voters.peers()).toExt();
-        return new Reply(ResponseCode.SUCCESS, formation.problem(), fields, Command.NO_BODY);
+        return new Reply(ResponseCode.SUCCESS, formation.problem(), Build.CURRENT.addTo(fields), Command.NO_BODY);
     }
 
     private CompletionStage<Reply> elect(ElectMaster request, Exchange exchange) {

@@ -3,6 +3,7 @@ package io.pharos.controller.internal;
 import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.replication.Wire;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +37,24 @@ public final class ControllerState {
         }
     }
 
+    /** The feature levels follow the list of groups, where a build without them ignores them. */
     byte[] encode() {
-        return Wire.encode(List.copyOf(all()), (all, out) -> Wire.writeList(all, out, GroupState::write));
+        return Wire.encode(List.copyOf(all()), (all, out) -> {
+            Wire.writeList(all, out, GroupState::write);
+            for (GroupState group : all) {
+                group.writeLevels(out);
+            }
+        });
     }
 
     void restore(ByteBuffer snapshot) {
-        List<GroupState> all = Wire.decode("controller snapshot", snapshot, in -> Wire.readList(in, GroupState::read));
+        List<GroupState> all = Wire.decode("controller snapshot", snapshot, in -> {
+            List<GroupState> read = new ArrayList<>();
+            for (GroupState group : Wire.readList(in, GroupState::read)) {
+                read.add(group.readLevels(in));
+            }
+            return read;
+        });
         groups.clear();
         all.forEach(group -> groups.put(group.name(), group));
     }

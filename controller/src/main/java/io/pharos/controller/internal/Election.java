@@ -98,6 +98,9 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
         if (contact == null || contact.position().knownEpoch() != group.masterEpoch()) {
             return false;
         }
+        if (group.isTooOld(master)) {
+            return true;
+        }
         // The others must be enough to do better than a master that is cut off from them.
         return contact.health() == Health.ISOLATED
                 ? group.members().stream().filter(this::isFit).count() >= group.minInSync()
@@ -125,7 +128,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
 
     private boolean isFit(Member member) {
         Contact contact = contacts.alive(member, nowNanos);
-        return contact != null && contact.health() == Health.OK;
+        return contact != null && contact.health() == Health.OK && !group.isTooOld(member);
     }
 
     /**
@@ -158,8 +161,17 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                         && fenced.size() < group.syncStateSet().size())) {
             return null;
         }
-        Member chosen = Objects.requireNonNullElse(longerOutsideTheSet(contact), best);
-        return contactOf(chosen).health() == Health.LEAVING ? null : elect(chosen);
+        Member chosen = longerOutsideTheSet(contact);
+        if (chosen == null) {
+            // A member that is too old proves how long the log must be, but cannot be the master.
+            chosen = longest(fenced.stream()
+                    .filter(member -> !group.isTooOld(member))
+                    .filter(member -> ReplicaHeartbeat.Position.BY_LOG.compare(
+                                    contactOf(member).position(), contact.position())
+                            == 0)
+                    .toList());
+        }
+        return chosen == null || contactOf(chosen).health() == Health.LEAVING ? null : elect(chosen);
     }
 
     /** Such a log includes the member's. It exists if the whole set has lost the end of its log. */

@@ -221,10 +221,10 @@ public final class Elector {
                 Contacts contacts = groupOf(name).contacts;
                 List<GetSyncStateData.Replica> replicas = group.members().stream()
                         .map(m -> new GetSyncStateData.Replica(
-                                m.id(), m.address(), m.inSync(), contacts.alive(m, now) != null))
+                                m.id(), m.address(), m.inSync(), contacts.alive(m, now) != null, m.featureLevel()))
                         .toList();
                 described.add(new GetSyncStateData.Group(
-                        name, group.masterId(), group.masterEpoch(), group.setEpoch(), replicas));
+                        name, group.masterId(), group.masterEpoch(), group.setEpoch(), replicas, group.featureLevel()));
             }
         }
         return described;

@@ -163,7 +163,14 @@ final class GroupLeader {
             Identity identity = contact.heartbeat.identity();
             Member member = Transitions.memberOf(group, identity);
             if (!contact.response.isDone() && (member == null || member.incarnation() < identity.incarnation())) {
-                return group == null ? create(contact) : Transitions.register(group, identity);
+                return group == null ? create(contact) : Transitions.register(group, identity, contact.featureLevel());
+            }
+            // Before any election, so that it knows which members are too old.
+            GroupState leveled = group == null || member == null || member.incarnation() != identity.incarnation()
+                    ? null
+                    : Transitions.reportLevels(group, member, contact.featureLevel(), contact.usedLevel());
+            if (leveled != null) {
+                return leveled;
             }
         }
         if (group == null) {
@@ -191,12 +198,15 @@ final class GroupLeader {
     private @Nullable GroupState create(Contact contact) {
         Identity identity = contact.heartbeat.identity();
         if (contact.position().lastEpoch() > 0) {
-            return Transitions.create(identity, contact.position().lastEpoch(), clock.wallMillis());
+            return Transitions.create(
+                    identity, contact.featureLevel(), contact.position().lastEpoch(), clock.wallMillis());
         }
         if (existed == null) {
             existed = history.existed(name);
         }
-        return existed.isDone() ? Transitions.create(identity, existed.join() ? 1 : 0, clock.wallMillis()) : null;
+        return existed.isDone()
+                ? Transitions.create(identity, contact.featureLevel(), existed.join() ? 1 : 0, clock.wallMillis())
+                : null;
     }
 
     private static @Nullable GroupState handOver(Handover wanted, Election election, @Nullable Contact master) {
@@ -204,7 +214,10 @@ final class GroupLeader {
         boolean resigned = master == null
                 || master.health() != Health.OK
                 || election.nowNanos() - wanted.sinceNanos > RESIGN_NANOS;
-        if (!resigned || target == null || election.contacts().alive(target, election.nowNanos()) == null) {
+        if (!resigned
+                || target == null
+                || election.group().isTooOld(target)
+                || election.contacts().alive(target, election.nowNanos()) == null) {
             return null;
         }
         if (election.isElectable(target)) {
@@ -270,6 +283,9 @@ final class GroupLeader {
                     : "there is no replica " + request.brokerId() + "; see 'pharos cluster'";
         } else if (contacts.alive(target, now) == null) {
             problem = "replica " + target.id() + " is not running";
+        } else if (group.isTooOld(target)) {
+            problem = "replica " + target.id() + " supports feature level " + target.featureLevel()
+                    + ", and the group uses level " + group.featureLevel() + "; upgrade that replica";
         } else if (election.isWorseThanMaster(target)) {
             problem = "replica " + target.id()
                     + " lacks data that the master has; see 'pharos cluster', and wait until it has repaired itself";

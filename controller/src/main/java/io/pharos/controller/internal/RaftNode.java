@@ -182,7 +182,7 @@ final class RaftNode implements AutoCloseable {
                 .setGroupId(groupId)
                 .setCallId(calls.incrementAndGet())
                 .setType(RaftClientRequest.writeRequestType())
-                .setMessage(Message.valueOf(ByteString.copyFrom(Wire.encode(next, GroupState::write))))
+                .setMessage(Message.valueOf(ByteString.copyFrom(Wire.encode(next, GroupState::writeWithLevels))))
                 .build();
         try {
             return outcome(server.submitClientRequestAsync(request));

@@ -25,7 +25,7 @@ final class Transitions {
      * A new group. If the replica's log has epochs, the controller has lost this group and cannot know who has all
      * messages: the master epoch then starts above 0, and only an operator can elect.
      */
-    static GroupState create(Identity identity, long lastEpoch, long nowMillis) {
+    static GroupState create(Identity identity, int featureLevel, long lastEpoch, long nowMillis) {
         return new GroupState(
                 identity.cluster(),
                 identity.group(),
@@ -35,32 +35,53 @@ final class Transitions {
                 lastEpoch,
                 0,
                 identity.minInSync(),
-                List.of(newMember(1, identity)));
+                List.of(newMember(1, identity, featureLevel)));
     }
 
-    private static Member newMember(long id, Identity identity) {
-        return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false);
+    private static Member newMember(long id, Identity identity, int featureLevel) {
+        return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
     }
 
     /** Adds a replica or takes its new incarnation. A restart ends a mastership. */
-    static GroupState register(GroupState group, Identity identity) {
+    static GroupState register(GroupState group, Identity identity, int featureLevel) {
         List<Member> members = new ArrayList<>(group.members());
         Member known = memberOf(group, identity);
         if (known == null) {
             long id = members.get(members.size() - 1).id() + 1;
             // A replica that was wiped comes back at its address.
             members.removeIf(member -> !member.inSync() && member.address().equals(identity.address()));
-            members.add(newMember(id, identity));
+            members.add(newMember(id, identity, featureLevel));
             return group.withMembers(members, group.minInSync());
         }
         boolean unsure = known.unsure() || identity.intactSince() != known.incarnation();
         members.set(
                 members.indexOf(known),
                 new Member(
-                        known.id(), known.token(), identity.address(), identity.incarnation(), known.inSync(), unsure));
+                        known.id(),
+                        known.token(),
+                        identity.address(),
+                        identity.incarnation(),
+                        known.inSync(),
+                        unsure,
+                        featureLevel));
         return known.id() == group.masterId()
                 ? group.withMaster(GroupState.NO_MASTER, members)
                 : group.withMembers(members, group.minInSync());
+    }
+
+    /**
+     * Takes the levels of a member's heartbeat; null if they change nothing. The group's level never falls. A controller
+     * without feature levels drops them from each group that it changes, and this restores them.
+     */
+    static @Nullable GroupState reportLevels(GroupState group, Member member, int featureLevel, int usedLevel) {
+        if (member.featureLevel() == featureLevel && usedLevel <= group.featureLevel()) {
+            return null;
+        }
+        return group.withLevels(
+                Math.max(group.featureLevel(), usedLevel),
+                group.members().stream()
+                        .map(other -> other.id() == member.id() ? other.withFeatureLevel(featureLevel) : other)
+                        .toList());
     }
 
     /**
@@ -140,6 +161,7 @@ final class Transitions {
                 epoch,
                 group.setEpoch() + 1,
                 minInSync,
-                members);
+                members,
+                group.featureLevel());
     }
 }

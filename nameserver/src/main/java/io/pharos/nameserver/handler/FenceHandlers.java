@@ -4,7 +4,9 @@ import io.pharos.nameserver.fence.Fencing;
 import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.remoting.Exchange;
@@ -37,8 +39,9 @@ final class FenceHandlers {
         return fencing.lift(request, by(exchange)).thenApply(FenceHandlers::affected);
     }
 
+    /** The response also names the build, because only Pharos name servers have this request. */
     Reply list() {
-        return Reply.ok(fencing.list().encode());
+        return Reply.ok(Build.CURRENT.addTo(ExtFields.EMPTY), fencing.list().encode());
     }
 
     private static Reply affected(int count) {

@@ -1,6 +1,7 @@
 package io.pharos.admin.internal.cluster;
 
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.replication.Build;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,16 @@ public record BrokerRuntime(KeyValues stats) {
     /** Whether the broker, when read-only, rejects producers, accepts send-backs and can skip delayed messages. */
     public boolean supportsDrain() {
         return stats.has(ENFORCED_PERMISSION);
+    }
+
+    /** Null for Apache RocketMQ. */
+    public @Nullable Build build() {
+        return supportsDrain() ? Build.from(key -> stats.values().get(key)) : null;
+    }
+
+    /** The feature level that its group uses, as far as it knows; null for Apache RocketMQ. */
+    public @Nullable Integer featureLevel() {
+        return supportsDrain() ? Build.parseLevel(stats.values().get(Build.GROUP_LEVEL_KEY)) : null;
     }
 
     /** Whether the broker can list and release its open transactions and pending timers. */

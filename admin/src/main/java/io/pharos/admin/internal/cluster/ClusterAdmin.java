@@ -2,11 +2,16 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.extension.ListFences;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +26,15 @@ public final class ClusterAdmin {
     /** All servers, including those that did not respond. */
     public record Overview(List<NameServerStatus> nameServers, List<BrokerStatus> brokers, ReplicaGroups replication) {}
 
-    /** A name server and the number of its brokers, which is null if it did not respond. */
-    public record NameServerStatus(String address, @Nullable Integer brokers) {}
+    /** A name server and the number of its brokers, which is null if it did not respond. Only Pharos has a build. */
+    public record NameServerStatus(
+            String address,
+            @Nullable Integer brokers,
+            @Nullable Build build) {
+        public NameServerStatus(String address, @Nullable Integer brokers) {
+            this(address, brokers, null);
+        }
+    }
 
     /** A broker. Its {@code stats} are null if it did not respond. */
     public record BrokerStatus(
@@ -33,14 +45,16 @@ public final class ClusterAdmin {
             boolean fenced,
             @Nullable BrokerStats stats) {}
 
-    /** What a broker reports about itself. A null value is unknown. */
+    /** What a broker reports about itself. A null value is unknown. {@code featureLevel} is the one that its group uses. */
     public record BrokerStats(
             String version,
             String permission,
             long uptimeSeconds,
             @Nullable Long inPerSecond,
             @Nullable Long outPerSecond,
-            @Nullable Integer diskPercent) {}
+            @Nullable Integer diskPercent,
+            @Nullable Build build,
+            @Nullable Integer featureLevel) {}
 
     public Partial<Overview> overview() {
         Discovery discovery = new Discovery(client);
@@ -49,11 +63,15 @@ public final class ClusterAdmin {
         Partial<Map<BrokerClient, BrokerStats>> stats = client.gather(brokers, ClusterAdmin::stats);
         Partial<List<FenceAdmin.Fence>> fences =
                 new FenceAdmin(client).list(views.value().keySet());
+        Map<String, Optional<Build>> builds =
+                client.gather(views.value().keySet(), this::buildOf).value();
         List<NameServerStatus> nameServers = new ArrayList<>();
         for (String address : client.nameServers()) {
             ClusterInfo view = views.value().get(address);
             nameServers.add(new NameServerStatus(
-                    address, view == null ? null : view.brokers().size()));
+                    address,
+                    view == null ? null : view.brokers().size(),
+                    builds.getOrDefault(address, Optional.empty()).orElse(null)));
         }
         List<BrokerStatus> statuses = new ArrayList<>();
         Set<String> unresponsive = new HashSet<>();
@@ -77,6 +95,13 @@ public final class ClusterAdmin {
                 .plus(fences.failures());
     }
 
+    private Optional<Build> buildOf(String nameServer) {
+        Command response = client.call(nameServer, new ListFences(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        return response.code() == ResponseCode.SUCCESS
+                ? Optional.of(Build.from(response.ext()::get))
+                : Optional.empty();
+    }
+
     private static BrokerStats stats(BrokerClient broker) {
         BrokerRuntime runtime = broker.runtime();
         String version = runtime.supportsDrain() ? "Pharos" : runtime.stats().get("brokerVersionDesc", text -> text);
@@ -86,6 +111,8 @@ public final class ClusterAdmin {
                 runtime.uptime().toSeconds(),
                 runtime.rate("putTps"),
                 runtime.rate("getTransferredTps", "getTransferedTps"),
-                runtime.diskPercent());
+                runtime.diskPercent(),
+                runtime.build(),
+                runtime.featureLevel());
     }
 }

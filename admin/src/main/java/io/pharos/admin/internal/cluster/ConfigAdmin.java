@@ -5,6 +5,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.namesrv.GetNamesrvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import java.util.ArrayList;
@@ -42,8 +43,15 @@ public final class ConfigAdmin {
             requireKnown(changes.keySet(), before.values().keySet());
             broker.updateConfig(changes);
             setNameServersOnSlaves(broker, changes);
-            return verify(changes, before, broker.config());
+            return verify(changes, before, broker.config()) + unreplicated(broker);
         });
+    }
+
+    private static String unreplicated(BrokerClient broker) {
+        return !broker.ref().slaves().isEmpty()
+                        && Build.UNREPORTED.equals(broker.runtime().build())
+                ? " (on the master only: its build does not replicate settings; repeat this after the upgrade)"
+                : "";
     }
 
     /** A group does not replicate this key, and a slave that kept the old list would be unknown once it is the master. */

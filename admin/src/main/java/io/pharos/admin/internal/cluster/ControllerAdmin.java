@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
+import io.pharos.protocol.internal.replication.Build;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -41,8 +42,16 @@ public final class ControllerAdmin {
         FAILED
     }
 
-    /** One controller. {@code problem} is null if it has none. */
-    public record Voter(String address, Role role, @Nullable String problem) {}
+    /** One controller. {@code problem} is null if it has none, and {@code build} if it reports none. */
+    public record Voter(
+            String address,
+            Role role,
+            @Nullable String problem,
+            @Nullable Build build) {
+        public Voter(String address, Role role, @Nullable String problem) {
+            this(address, role, problem, null);
+        }
+    }
 
     /** The outcome of an election. */
     public record Elected(String broker, long masterId, String address, long epoch) {}
@@ -69,7 +78,8 @@ public final class ControllerAdmin {
             Role follower = leader == null || leader.isEmpty() ? Role.NO_LEADER : Role.FOLLOWER;
             Role role = Boolean.parseBoolean(response.ext().get("isLeader")) ? Role.LEADER : follower;
             String remark = response.remark();
-            return new Voter(address, role, remark == null || remark.isBlank() ? null : remark);
+            Build build = response.ext().get(Build.VERSION_KEY) == null ? null : Build.from(response.ext()::get);
+            return new Voter(address, role, remark == null || remark.isBlank() ? null : remark, build);
         } catch (AdminException failure) {
             return new Voter(address, Role.FAILED, failure.getMessage().replace("from broker", "from controller"));
         }

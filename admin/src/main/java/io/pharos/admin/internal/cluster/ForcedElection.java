@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ public record ForcedElection(String broker, long replica, List<Candidate> replic
         List<Report> running =
                 reports.stream().filter(report -> report.log() != null).toList();
         Report chosen = wanted == null
-                ? best(broker, running)
+                ? best(broker, upToDate(running))
                 : running.stream()
                         .filter(report -> report.member.id() == wanted)
                         .findFirst()
@@ -97,6 +98,17 @@ public record ForcedElection(String broker, long replica, List<Candidate> replic
                         .map(r -> new Candidate(r.member.id(), r.member.address(), r.member.inSync(), r.log()))
                         .toList(),
                 consequences);
+    }
+
+    /** The controller elects no replica whose build is below the group's feature level. */
+    private static List<Report> upToDate(List<Report> running) {
+        int used = running.stream()
+                .mapToInt(report -> Build.parseLevel(report.runtime.get(Build.GROUP_LEVEL_KEY)))
+                .max()
+                .orElse(Build.BASE_LEVEL);
+        return running.stream()
+                .filter(report -> Build.from(report.runtime::get).featureLevel() >= used)
+                .toList();
     }
 
     private static Report best(String broker, List<Report> running) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
      * A master and its slaves.
      *
      * @param controllers empty with fixed roles
+     * @param featureLevel that the group uses
      */
     public record Group(
             String cluster,
@@ -42,7 +44,20 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             @Nullable Long epoch,
             @Nullable List<Long> syncStateSet,
             @Nullable Long minInSyncReplicas,
-            List<Replica> replicas) {
+            List<Replica> replicas,
+            @Nullable Integer featureLevel) {
+        /** A group whose feature level is unknown. */
+        public Group(
+                String cluster,
+                String name,
+                List<String> controllers,
+                @Nullable Long epoch,
+                @Nullable List<Long> syncStateSet,
+                @Nullable Long minInSyncReplicas,
+                List<Replica> replicas) {
+            this(cluster, name, controllers, epoch, syncStateSet, minInSyncReplicas, replicas, null);
+        }
+
         public boolean hasMaster() {
             return replicas.stream().anyMatch(replica -> replica.role() == Topology.Role.MASTER);
         }
@@ -54,6 +69,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
      * @param id from the controller, or its {@code brokerId}
      * @param up whether it responded
      * @param lagBytes how far a slave's commit log is behind its master's
+     * @param build of a replica that is down, the feature level that the controller has last heard
      */
     public record Replica(
             long id,
@@ -63,7 +79,21 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
             @Nullable Boolean inSync,
             @Nullable Long lagBytes,
             @Nullable String problem,
-            @Nullable LogSummary log) {
+            @Nullable LogSummary log,
+            @Nullable Build build) {
+        /** A replica whose build is unknown. */
+        public Replica(
+                long id,
+                Topology.Role role,
+                String address,
+                boolean up,
+                @Nullable Boolean inSync,
+                @Nullable Long lagBytes,
+                @Nullable String problem,
+                @Nullable LogSummary log) {
+            this(id, role, address, up, inSync, lagBytes, problem, log, null);
+        }
+
         /** A replica whose log is unknown. */
         public Replica(
                 long id,
@@ -86,6 +116,10 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         @Nullable
         Long number(String key) {
             return LogSummary.number(values, key);
+        }
+
+        BrokerRuntime runtime() {
+            return new BrokerRuntime(new KeyValues(address, new TreeMap<>(values)));
         }
     }
 
@@ -196,13 +230,22 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                     // The offsets are read at slightly different times, so a slave can appear to be ahead.
                     master || end == null || masterEnd == null ? null : Long.valueOf(Math.max(0, masterEnd - end)),
                     report.failure == null ? report.values.get(PROBLEM) : report.failure,
-                    LogSummary.of(report.values)));
+                    LogSummary.of(report.values),
+                    report.failure == null ? report.runtime().build() : lastBuild(known, id)));
         }
         for (GetSyncStateData.Replica member : known) {
             if (replicas.stream().noneMatch(replica -> replica.id == member.id())) {
                 String problem = member.alive() ? "not registered with the name servers" : "not running";
                 replicas.add(new Replica(
-                        member.id(), Topology.Role.SLAVE, member.address(), false, member.inSync(), null, problem));
+                        member.id(),
+                        Topology.Role.SLAVE,
+                        member.address(),
+                        false,
+                        member.inSync(),
+                        null,
+                        problem,
+                        null,
+                        lastBuild(known, member.id())));
             }
         }
         replicas.sort(Comparator.comparingLong(Replica::id));
@@ -213,7 +256,25 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
                 decided == null ? newest.number("pharosMasterEpoch") : Long.valueOf(decided.masterEpoch()),
                 set,
                 newest.number("pharosMinInSyncReplicas"),
-                replicas);
+                replicas,
+                featureLevel(reports, decided));
+    }
+
+    private static @Nullable Build lastBuild(List<GetSyncStateData.Replica> known, long id) {
+        return known.stream()
+                .filter(member -> member.id() == id && member.featureLevel() > 0)
+                .map(member -> new Build(Build.UNREPORTED.version(), member.featureLevel()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A replica that lags, or is refused, reports a lower level than the group uses. */
+    private static @Nullable Integer featureLevel(List<Report> reports, GetSyncStateData.@Nullable Group decided) {
+        int level = decided == null ? 0 : decided.featureLevel();
+        for (Report report : reports) {
+            level = Math.max(level, requireNonNullElse(report.runtime().featureLevel(), 0));
+        }
+        return level == 0 ? null : level;
     }
 
     private static boolean isAlive(List<GetSyncStateData.Replica> known, long id) {

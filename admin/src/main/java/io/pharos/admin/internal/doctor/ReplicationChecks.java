@@ -1,11 +1,13 @@
 package io.pharos.admin.internal.doctor;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.protocol.internal.replication.Build;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +42,7 @@ final class ReplicationChecks {
                 findings.add(noMaster(group));
             }
             for (ReplicaGroups.Replica replica : group.replicas()) {
+                tooOld(group, replica).ifPresent(findings::add);
                 replica(group, replica).ifPresent(findings::add);
                 log(group, replica).ifPresent(findings::add);
             }
@@ -110,6 +113,29 @@ final class ReplicationChecks {
                         subject,
                         "is " + (lag >> 20) + " MiB behind its master",
                         "if the lag in 'pharos cluster' does not shrink, check the slave's log, disk and network"));
+    }
+
+    private static Optional<Finding> tooOld(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {
+        Build build = replica.build();
+        if (build == null) {
+            return Optional.empty();
+        }
+        int used = requireNonNullElse(group.featureLevel(), Build.BASE_LEVEL);
+        int newest = group.replicas().stream()
+                .mapToInt(other -> requireNonNullElse(other.build(), build).featureLevel())
+                .max()
+                .orElse(used);
+        if (build.featureLevel() >= Math.max(used, newest)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                Check.REPLICATION,
+                subject(group, replica),
+                "is too old: it supports feature level " + build.featureLevel()
+                        + (build.featureLevel() < used
+                                ? ", and the group uses level " + used + ", so it gets no messages and is never elected"
+                                : ", so the group cannot use the features of level " + newest),
+                "upgrade this replica"));
     }
 
     private static String subject(ReplicaGroups.Group group, ReplicaGroups.Replica replica) {

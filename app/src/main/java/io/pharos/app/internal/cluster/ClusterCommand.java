@@ -8,8 +8,10 @@ import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.cli.Times;
+import io.pharos.protocol.internal.replication.Build;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code pharos cluster}. */
@@ -21,12 +23,16 @@ public final class ClusterCommand extends ClientCommand {
     }
 
     private void print(ClusterAdmin.Overview overview) {
-        Table nameServers = new Table("NAME-SERVER", "STATUS", "BROKERS");
+        Table nameServers = new Table("NAME-SERVER", "STATUS", "BROKERS", "BUILD");
         overview.nameServers()
                 .forEach(server -> nameServers.row(
-                        server.address(), server.brokers() == null ? "FAILED" : "up", server.brokers()));
+                        server.address(),
+                        server.brokers() == null ? "FAILED" : "up",
+                        server.brokers(),
+                        describe(server.build())));
         Table brokers = new Table(
-                "CLUSTER", "BROKER", "ADDRESS", "STATUS", "VERSION", "UPTIME", "IN/S", "OUT/S", "DISK%", "SLAVES");
+                "CLUSTER", "BROKER", "ADDRESS", "STATUS", "VERSION", "UPTIME", "IN/S", "OUT/S", "DISK%", "SLAVES",
+                "BUILD", "LEVEL");
         for (ClusterAdmin.BrokerStatus broker : overview.brokers()) {
             ClusterAdmin.BrokerStats stats = broker.stats();
             if (stats == null) {
@@ -40,7 +46,9 @@ public final class ClusterCommand extends ClientCommand {
                         null,
                         null,
                         null,
-                        broker.slaves());
+                        broker.slaves(),
+                        null,
+                        null);
             } else {
                 brokers.row(
                         broker.cluster(),
@@ -52,7 +60,9 @@ public final class ClusterCommand extends ClientCommand {
                         stats.inPerSecond(),
                         stats.outPerSecond(),
                         stats.diskPercent(),
-                        broker.slaves());
+                        broker.slaves(),
+                        describe(stats.build()),
+                        stats.featureLevel());
             }
         }
         output().table(nameServers);
@@ -62,11 +72,16 @@ public final class ClusterCommand extends ClientCommand {
         printControllers(overview.replication().controllers());
     }
 
+    /** The version and the highest feature level that it supports, as one word. */
+    private static @Nullable String describe(@Nullable Build build) {
+        return build == null ? null : build.version() + "/" + build.featureLevel();
+    }
+
     private void printReplicas(List<ReplicaGroups.Group> groups) {
         if (groups.isEmpty()) {
             return;
         }
-        Table summary = new Table("GROUP", "FAILOVER", "MASTER", "EPOCH", "SYNC-STATE-SET", "MIN-IN-SYNC");
+        Table summary = new Table("GROUP", "FAILOVER", "MASTER", "EPOCH", "SYNC-STATE-SET", "MIN-IN-SYNC", "LEVEL");
         Table replicas = new Table(
                 "GROUP",
                 "REPLICA",
@@ -77,6 +92,7 @@ public final class ClusterCommand extends ClientCommand {
                 "LOG-EPOCH",
                 "LOG-START",
                 "LOG-END",
+                "BUILD",
                 "PROBLEM");
         for (ReplicaGroups.Group group : groups) {
             String master = "NONE";
@@ -93,6 +109,7 @@ public final class ClusterCommand extends ClientCommand {
                         log == null ? null : log.epoch(),
                         log == null ? null : log.start(),
                         log == null ? null : log.end(),
+                        describe(replica.build()),
                         replica.problem() == null && log != null && log.corruptAt() != null
                                 ? "corrupt at offset " + log.corruptAt()
                                 : replica.problem());
@@ -103,7 +120,8 @@ public final class ClusterCommand extends ClientCommand {
                     master,
                     group.epoch(),
                     group.syncStateSet(),
-                    group.minInSyncReplicas());
+                    group.minInSyncReplicas(),
+                    group.featureLevel());
         }
         output().line("");
         output().table(summary);
@@ -115,7 +133,7 @@ public final class ClusterCommand extends ClientCommand {
         if (voters.isEmpty()) {
             return;
         }
-        Table table = new Table("CONTROLLER", "ROLE", "PROBLEM");
+        Table table = new Table("CONTROLLER", "ROLE", "BUILD", "PROBLEM");
         for (ControllerAdmin.Voter voter : voters) {
             String role = switch (voter.role()) {
                 case LEADER -> "leader";
@@ -123,7 +141,7 @@ public final class ClusterCommand extends ClientCommand {
                 case NO_LEADER -> "NO-LEADER";
                 case FAILED -> "FAILED";
             };
-            table.row(voter.address(), role, voter.problem());
+            table.row(voter.address(), role, describe(voter.build()), voter.problem());
         }
         output().line("");
         output().table(table);

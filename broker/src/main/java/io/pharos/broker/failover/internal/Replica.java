@@ -12,6 +12,7 @@ import io.pharos.protocol.internal.controller.LogState;
 import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.store.internal.replica.ReplicaLog;
@@ -170,7 +171,9 @@ public final class Replica {
                 position(),
                 health(),
                 mastership == null ? null : mastership.proposal(),
-                logState());
+                logState(),
+                Build.CURRENT,
+                host.usedLevel());
     }
 
     private ReplicaHeartbeat.Position position() {

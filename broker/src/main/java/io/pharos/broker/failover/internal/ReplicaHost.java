@@ -30,6 +30,9 @@ public interface ReplicaHost extends SlaveState {
     /** Whether the disk accepts messages. */
     boolean isHealthy();
 
+    /** The feature level that its log uses. */
+    int usedLevel();
+
     void route(Route route);
 
     /** Registers with the name servers: as id 0 for a master. */

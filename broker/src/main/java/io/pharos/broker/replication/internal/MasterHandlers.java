@@ -27,6 +27,7 @@ public final class MasterHandlers {
     private final LogSender sender;
     private final SnapshotExport export;
     private final SlaveAdmission admission;
+    private final ReplicaLevels levels;
 
     /**
      * Creates the handlers.
@@ -39,13 +40,15 @@ public final class MasterHandlers {
             Executor io,
             LogSender sender,
             SnapshotExport export,
-            SlaveAdmission admission) {
+            SlaveAdmission admission,
+            ReplicaLevels levels) {
         this.group = group;
         this.loop = loop;
         this.io = io;
         this.sender = sender;
         this.export = export;
         this.admission = admission;
+        this.levels = levels;
     }
 
     /**
@@ -69,6 +72,7 @@ public final class MasterHandlers {
                             + "; a slave needs that brokerName, a brokerId above 0 and an address");
         }
         admission.check(exchange, () -> members.apply(request.id()));
+        levels.admit(request);
         Connection connection = exchange.connection();
         SlaveSession.Slave slave = new SlaveSession.Slave(
                 request.id(),
@@ -89,7 +93,14 @@ public final class MasterHandlers {
     private CompletionStage<Reply> fetch(FetchLog request, Exchange exchange) {
         long connectionId = exchange.connection().id();
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(same -> sender.fetch(same, connectionId), loop)
+                .thenComposeAsync(
+                        same -> {
+                            levels.recheck(sender.require(same.session(), connectionId)
+                                    .slave()
+                                    .id());
+                            return sender.fetch(same, connectionId);
+                        },
+                        loop)
                 .thenApply(batch -> new Reply(ResponseCode.SUCCESS, null, ExtFields.EMPTY, batch.encoded()));
     }
 

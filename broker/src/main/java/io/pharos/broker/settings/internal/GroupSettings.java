@@ -4,11 +4,15 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.state.internal.GroupLevel;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.route.KvTable;
 import io.pharos.server.access.Who;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigStore;
@@ -34,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupSettings implements StateComponent, MasterService {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSettings.class);
+    private static final int FEATURE_LEVEL = 2;
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(2_500);
 
     /** These keys describe where one machine is and what it reaches. */
@@ -46,6 +51,7 @@ public final class GroupSettings implements StateComponent, MasterService {
 
     private final ConfigStore<?> config;
     private final ChangeLog log;
+    private final GroupLevel level;
     private final Executor background;
     private final Peers peers;
     private final Supplier<@Nullable String> master;
@@ -74,6 +80,7 @@ public final class GroupSettings implements StateComponent, MasterService {
         this.background = background;
         this.peers = peers;
         this.master = master;
+        level = state.level();
         log = state.changesOf(this);
     }
 
@@ -85,10 +92,32 @@ public final class GroupSettings implements StateComponent, MasterService {
     public void update(String properties, Who who, Map<String, ConfigKey<?>> aliases) {
         // Values that are valid only together must be checked against the previous update.
         synchronized (updating) {
-            // As in Apache RocketMQ, a slave with a fixed role can be configured by itself.
-            boolean fixedSlave = !config.current().get(ReplicationKeys.CONTROLLER_MODE)
-                    && config.current().get(BrokerKeys.BROKER_ROLE).equals("SLAVE");
-            config.update(properties, who, aliases, key -> !fixedSlave && isShared(key), this::share);
+            boolean local = updatesOnlyItself();
+            config.update(properties, who, aliases, key -> !local && isShared(key), this::share);
+        }
+    }
+
+    /**
+     * As in Apache RocketMQ, a slave with a fixed role can be configured by itself. A master without slaves needs no record, and
+     * so keeps its feature level: its first slave copies the settings with the rest of the state.
+     */
+    private boolean updatesOnlyItself() {
+        return !config.current().get(ReplicationKeys.CONTROLLER_MODE)
+                && (config.current().get(BrokerKeys.BROKER_ROLE).equals("SLAVE")
+                        || (level.inUse() < FEATURE_LEVEL && !level.hasPeers()));
+    }
+
+    /** An older master would apply a forwarded update only to itself, and report success. */
+    private void requireSharingMaster(String address) throws IOException {
+        Map<String, String> runtime = KvTable.decode(peers.get(address, new GetBrokerRuntimeInfo(), FORWARD_TIMEOUT)
+                        .body())
+                .table();
+        int supported = Build.from(runtime::get).featureLevel();
+        if (supported < FEATURE_LEVEL) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "change not stored: this needs feature level " + FEATURE_LEVEL + ", but the master at " + address
+                            + " supports level " + supported + "; upgrade it");
         }
     }
 
@@ -98,6 +127,9 @@ public final class GroupSettings implements StateComponent, MasterService {
         String address = master.get();
         try {
             if (address != null) {
+                if (level.inUse() < FEATURE_LEVEL) {
+                    requireSharingMaster(address);
+                }
                 peers.get(address, new UpdateBrokerConfig(ByteBuffer.wrap(record)), FORWARD_TIMEOUT);
                 return;
             }
@@ -147,6 +179,11 @@ public final class GroupSettings implements StateComponent, MasterService {
     @Override
     public String name() {
         return "settings";
+    }
+
+    @Override
+    public int featureLevel() {
+        return FEATURE_LEVEL;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.pharos.broker.state.internal;
 
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,15 +31,45 @@ final class Components {
     /** Is told when the state may differ from that of the other replicas. */
     volatile Runnable onStale = () -> {};
 
+    volatile Runnable onLevelChanged = () -> {};
+
+    final GroupLevel level = new GroupLevel(this::levelChanged);
+
+    Components() {
+        // First, so that no other component reads a snapshot of a newer build.
+        slots.add(new Slot(level));
+    }
+
     void add(StateComponent component) {
+        if (component.featureLevel() > Build.MAX_LEVEL) {
+            throw new IllegalArgumentException(component.name() + " needs a feature level above Build.MAX_LEVEL");
+        }
         slots.add(new Slot(component));
+    }
+
+    private void levelChanged(int next) {
+        for (Slot slot : slots) {
+            slot.component.groupLevelChanged(next);
+            slot.dirty = true;
+        }
+        onLevelChanged.run();
+    }
+
+    private boolean isKnown(String name) {
+        return name.equals(StateRecord.EPOCH)
+                || name.equals(StateRecord.RESYNC)
+                || slots.stream().anyMatch(slot -> slot.component.name().equals(name));
     }
 
     List<Slot> all() {
         return slots;
     }
 
-    /** A record that a component rejects is logged and skipped, so that it blocks no later one. */
+    /**
+     * A record that a component rejects is logged and skipped, so that it blocks no later one.
+     *
+     * @throws UnknownStateException for a record of a newer build
+     */
     void dispatch(MessageRecord record) {
         long offset = record.physicalOffset();
         String topic = record.topic();
@@ -63,6 +95,10 @@ final class Components {
         }
         try {
             StateRecord state = StateRecord.decode(record);
+            if (isNew && !isKnown(state.component())) {
+                throw new UnknownStateException("the commit log has a record of the unknown state component "
+                        + Quoted.bounded(state.component()) + " at offset " + offset + "; upgrade this broker");
+            }
             if (isNew && state.component().equals(StateRecord.RESYNC)) {
                 onStale.run();
             }
@@ -72,6 +108,8 @@ final class Components {
                     slot.component.apply(state.change(), offset);
                 }
             }
+        } catch (UnknownStateException newer) {
+            throw newer;
         } catch (RuntimeException failure) {
             LOG.error("state record skipped offset=[{}]", offset, failure);
         }

@@ -83,6 +83,7 @@ public final class Snapshots {
         byte[] checkpoint = logged(file(CHECKPOINT).load()).content().orElse(null);
         long unchangedTo = checkpoint == null ? 0 : ByteBuffer.wrap(checkpoint).getLong();
         long from = log.end();
+        boolean lost = false;
         for (Slot slot : components.all()) {
             String name = slot.component.name();
             GenerationalFile.Loaded loaded = logged(file(name).verify());
@@ -92,7 +93,10 @@ public final class Snapshots {
             }
             Path source = loaded.source().orElse(null);
             if (source == null) {
-                slot.from = log.end();
+                // An older build has written no snapshot of state that the group has never used.
+                boolean unused = checkpoint != null && slot.component.featureLevel() > components.level.inUse();
+                slot.from = unused ? unchangedTo : log.end();
+                lost |= !unused;
                 slot.dirty = true;
                 missing = true;
                 slot.component.restore(null);
@@ -106,7 +110,7 @@ public final class Snapshots {
             }
             from = Math.min(from, slot.from);
         }
-        if (log.end() > log.start() && (missing || from < log.start())) {
+        if (log.end() > log.start() && (lost || from < log.start())) {
             components.onStale.run();
         }
         replayFrom = from;

@@ -1,6 +1,7 @@
 package io.pharos.broker.state.internal;
 
 import io.pharos.base.FileOps;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.message.MessageRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,17 @@ import org.jspecify.annotations.Nullable;
 public interface StateComponent {
     /** Names its state records and its snapshot. Letters only. */
     String name();
+
+    /**
+     * The feature level that its records need. A new component returns a level that no released build supports. Its first
+     * record raises the group's level, and is refused while a replica is too old.
+     */
+    default int featureLevel() {
+        return Build.BASE_LEVEL;
+    }
+
+    /** The group's confirmed feature level has changed. At startup, it is the lowest one until this is called. */
+    default void groupLevelChanged(int level) {}
 
     /**
      * Replaces all state.

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     private volatile boolean hasWaiters;
     private volatile boolean running;
+    private volatile @Nullable String unknownState;
 
     private record Waiter(long offset, CompletableFuture<Void> future) {}
 
@@ -61,12 +63,22 @@ public final class StateLog implements StateWriter, AutoCloseable {
         log = store.log();
         snapshots = new Snapshots(
                 components, log, directory, files, clock, this::catchUp, offset -> applied = Math.min(applied, offset));
+        components.onLevelChanged = snapshots::writeSoon;
         log.pin(snapshots::replayFrom);
     }
 
     /** Adds a component, before {@link #start}. */
     public void register(StateComponent component) {
         components.add(component);
+    }
+
+    public GroupLevel level() {
+        return components.level;
+    }
+
+    /** Why no more records are applied, if the log has one of a newer build; otherwise null. */
+    public @Nullable String problem() {
+        return unknownState;
     }
 
     /**
@@ -112,6 +124,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
             readAllTo = Long.MAX_VALUE;
             ranges.clear();
         }
+        components.level.forgetAppended();
         failWaiters("the broker is no longer the master; send the request again");
     }
 
@@ -153,7 +166,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
     /** Appends the first record of an epoch, which no component applies. */
     public void appendMarker() {
         var unused = store.appendState(
-                StateRecord.of("epoch", new byte[0], store.settings().storeHost()));
+                StateRecord.of(StateRecord.EPOCH, new byte[0], store.settings().storeHost()));
     }
 
     /** The records of a component whose callers wait for each change. */
@@ -163,6 +176,18 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     @Override
     public CompletableFuture<Appended> commit(StateComponent component, byte[] change) {
+        requireLevel(component);
+        return appendRecord(component, change);
+    }
+
+    @Override
+    public void requireLevel(StateComponent component) {
+        components.level.raiseTo(component.featureLevel(), record -> {
+            var unused = appendRecord(components.level, record);
+        });
+    }
+
+    private CompletableFuture<Appended> appendRecord(StateComponent component, byte[] change) {
         Message record =
                 StateRecord.of(component.name(), change, store.settings().storeHost());
         return track(() -> store.appendState(record));
@@ -270,6 +295,10 @@ public final class StateLog implements StateWriter, AutoCloseable {
         try {
             catchUp();
         } catch (IOException failure) {
+            if (unknownState != null) {
+                failWaiters(String.valueOf(failure.getMessage()));
+                return;
+            }
             LOG.error("commit log read failed, broker state is not up to date offset=[{}]", applied, failure);
             thread.schedule(RETRY, this::signal);
         }
@@ -279,6 +308,9 @@ public final class StateLog implements StateWriter, AutoCloseable {
     /** Applies all confirmed records, and returns their end. */
     public long catchUp() throws IOException {
         synchronized (components) {
+            if (unknownState != null) {
+                throw new IOException(unknownState);
+            }
             long confirmed = log.confirmed();
             if (applied < Math.min(confirmed, readAllTo)) {
                 read(applied, Math.min(confirmed, readAllTo));
@@ -301,6 +333,10 @@ public final class StateLog implements StateWriter, AutoCloseable {
                 components.dispatch(record);
                 applied = record.physicalOffset() + record.size();
             });
+        } catch (UnknownStateException newer) {
+            unknownState = newer.getMessage();
+            LOG.error("broker state is no longer updated reason=[{}]", newer.getMessage());
+            throw new IOException(newer.getMessage(), newer);
         } catch (IOException failure) {
             // The ranges are gone, so the retry reads everything.
             readAllTo = Math.max(readAllTo, log.end());

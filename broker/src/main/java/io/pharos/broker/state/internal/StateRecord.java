@@ -13,7 +13,13 @@ import java.nio.charset.StandardCharsets;
 record StateRecord(String component, ByteBuffer change) {
     static final String TOPIC = "rmq_sys_PHAROS_STATE";
 
-    /** Names the record by which a master makes its slaves copy its state. */
+    /** Names the first record of an epoch. */
+    static final String EPOCH = "epoch";
+
+    /**
+     * Names the record by which a master makes its slaves copy its state. It needs no feature level: a build that ignores it
+     * keeps the state that it has derived from the log.
+     */
     static final String RESYNC = "resync";
 
     /** In the prepared transaction offset, which no client can set, also through an Apache RocketMQ master. */

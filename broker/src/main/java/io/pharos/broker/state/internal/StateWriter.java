@@ -11,8 +11,17 @@ import java.util.concurrent.CompletableFuture;
  * thread, once its record is confirmed and applied. If it fails, the record may still be applied later.
  */
 public interface StateWriter {
-    /** Appends a state record for {@link StateComponent#apply}. Accepted above the disk usage limit too. */
+    /**
+     * Appends a state record for {@link StateComponent#apply}, after {@link #requireLevel}. Accepted above the disk usage
+     * limit too.
+     */
     CompletableFuture<Appended> commit(StateComponent component, byte[] change);
+
+    /**
+     * Raises the group to a component's feature level, or throws if a replica is too old. Call it before you append an
+     * ordinary message that only this component makes sense of.
+     */
+    default void requireLevel(StateComponent component) {}
 
     /**
      * Appends a message for {@link StateComponent#observe}.

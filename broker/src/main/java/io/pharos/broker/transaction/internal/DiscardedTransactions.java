@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * queue offset of its half message, so a faulty producer cannot fill the heap. Thread-safe.
  */
 public final class DiscardedTransactions implements StateComponent {
+    static final int FEATURE_LEVEL = 2;
     private static final int FORMAT = 1;
     private static final int BLOCK_BITS = 4_096;
 
@@ -40,6 +41,11 @@ public final class DiscardedTransactions implements StateComponent {
     @Override
     public String name() {
         return "discarded";
+    }
+
+    @Override
+    public int featureLevel() {
+        return FEATURE_LEVEL;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.Appended;
+import io.pharos.store.StoreRefused;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -54,6 +55,8 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     /** No scan runs until the last checks are counted, or it would send too many. */
     private CompletableFuture<?> counting = CompletableFuture.completedFuture(null);
 
+    private boolean discardRefused;
+    private boolean refusalLogged;
     private long scannedMillis;
 
     /**
@@ -134,6 +137,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     }
 
     private void checkSome(TransactionSettings settings, long nowMillis) {
+        discardRefused = false;
         int handled = 0;
         long bytes = 0;
         while (!due.isEmpty() && handled < MAX_STEP_CHECKS && bytes < MAX_STEP_BYTES) {
@@ -172,6 +176,12 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             return 0;
         }
         boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, settings, nowMillis);
+        if (isExhausted && !mayDiscard()) {
+            if (open.nextCheckMillis(settings) > nowMillis) {
+                return 0;
+            }
+            isExhausted = false;
+        }
         TransactionChecker.Producer producer = isExhausted ? null : checker.find(open.half.group(), open.half.topic());
         if (!isExhausted && producer == null) {
             return 0;
@@ -186,6 +196,24 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
                     .thenRun(() -> delivered.add(open));
         }
         return half == null ? 1 : half.size();
+    }
+
+    /** While a replica is too old, exhausted transactions stay open and are checked further. */
+    private boolean mayDiscard() {
+        if (!discardRefused) {
+            try {
+                transactions.requireDiscardLevel();
+            } catch (StoreRefused refused) {
+                discardRefused = true;
+                if (!refusalLogged) {
+                    LOG.warn(
+                            "undecided transactions stay open instead of being discarded reason=[{}]",
+                            refused.getMessage());
+                }
+            }
+            refusalLogged = discardRefused;
+        }
+        return !discardRefused;
     }
 
     private void discard(OpenTransaction open) {

@@ -35,6 +35,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionTable implements StateComponent {
     private static final int FORMAT = 1;
+
+    /**
+     * The same snapshot, in a group that may have {@link DiscardedTransactions}. A build without feature levels checks no
+     * level, but refuses to start on this format.
+     */
+    private static final int FORMAT_WITH_DISCARDED = 2;
+
     private static final int MAX_RECENT = 10_000;
     private static final int MAX_UNREPORTED = 500_000;
 
@@ -45,6 +52,7 @@ public final class TransactionTable implements StateComponent {
     private final Map<Long, OpenTransaction> byFirstOffset = new HashMap<>();
     private final Map<String, OpenTransaction> byId = new HashMap<>();
     private final NameBytes nameBytes = new NameBytes();
+    private int snapshotFormat = FORMAT;
 
     /** Queue offsets of ended transactions that no op record lists yet. Only Apache RocketMQ needs those records. */
     private final NavigableSet<Long> unreported = new TreeSet<>();
@@ -77,6 +85,11 @@ public final class TransactionTable implements StateComponent {
     @Override
     public String name() {
         return "transactions";
+    }
+
+    @Override
+    public synchronized void groupLevelChanged(int level) {
+        snapshotFormat = level < DiscardedTransactions.FEATURE_LEVEL ? FORMAT : FORMAT_WITH_DISCARDED;
     }
 
     @Override
@@ -306,9 +319,10 @@ public final class TransactionTable implements StateComponent {
         long[] ended = unreported.stream().mapToLong(Long::longValue).toArray();
         long halves = halfEnd;
         long ops = opEnd;
+        int format = snapshotFormat;
         return Snapshot.streamed(bytes -> {
             DataOutputStream out = new DataOutputStream(bytes);
-            out.writeByte(FORMAT);
+            out.writeByte(format);
             out.writeLong(halves);
             out.writeLong(ops);
             out.writeInt(all.size());
@@ -353,7 +367,8 @@ public final class TransactionTable implements StateComponent {
     public synchronized void restoreFrom(InputStream snapshot) throws IOException {
         clear();
         DataInputStream in = new DataInputStream(snapshot);
-        if (in.readByte() != FORMAT) {
+        int format = in.readByte();
+        if (format != FORMAT && format != FORMAT_WITH_DISCARDED) {
             throw new IOException("the snapshot of transactions has an unknown format; upgrade this broker");
         }
         halfEnd = in.readLong();

@@ -103,6 +103,16 @@ public final class Transactions {
         return store.refusal().isEmpty();
     }
 
+    /**
+     * Raises the group to the feature level of discarded transactions. An older replica would drop a late decision, or let
+     * an operator deliver the transaction a second time.
+     *
+     * @throws StoreRefused if a replica is too old
+     */
+    void requireDiscardLevel() {
+        state.requireLevel(discarded);
+    }
+
     /** Stores a half message. The group is used if the message names none. */
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
         return open(HalfMessages.half(message, producerGroup), wait);

@@ -6,6 +6,7 @@ import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.broker.replication.internal.SlaveSession;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.FetchRecord;
@@ -200,6 +201,11 @@ final class SimBroker implements ReplicaHost, SimWorld.Server {
     @Override
     public boolean isHealthy() {
         return healthy;
+    }
+
+    @Override
+    public int usedLevel() {
+        return Build.BASE_LEVEL;
     }
 
     @Override

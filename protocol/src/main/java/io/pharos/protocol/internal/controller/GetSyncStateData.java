@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,11 +45,20 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
                 Json.write(json -> json.writeArray(brokerNames.toArray(String[]::new), 0, brokerNames.size())));
     }
 
-    /** A replica in the response. */
-    public record Replica(long id, String address, boolean inSync, boolean alive) {}
+    /** A replica in the response. {@code featureLevel} is the last one that it reported, or 0 if that is unknown. */
+    public record Replica(long id, String address, boolean inSync, boolean alive, int featureLevel) {
+        public Replica(long id, String address, boolean inSync, boolean alive) {
+            this(id, address, inSync, alive, 0);
+        }
+    }
 
-    /** A group in the response. {@code masterId} is 0 if it has no master. */
-    public record Group(String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas) {}
+    /** A group in the response. {@code masterId} is 0 if it has no master, and {@code featureLevel} if unknown. */
+    public record Group(
+            String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas, int featureLevel) {
+        public Group(String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas) {
+            this(name, masterId, masterEpoch, setEpoch, replicas, 0);
+        }
+    }
 
     public static byte[] encode(List<Group> groups) {
         return Json.write(json -> {
@@ -64,6 +74,7 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
                 }
                 json.writeNumberField("masterEpoch", group.masterEpoch);
                 json.writeNumberField("syncStateSetEpoch", group.setEpoch);
+                json.writeNumberField(Build.GROUP_LEVEL_KEY, group.featureLevel);
                 writeReplicas(json, "inSyncReplicas", group, true);
                 writeReplicas(json, "notInSyncReplicas", group, false);
                 json.writeEndObject();
@@ -93,7 +104,7 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
         List<Replica> replicas = new ArrayList<>();
         Json.object(WHAT, json, (field, value) -> {
             switch (field) {
-                case "masterBrokerId", "masterEpoch", "syncStateSetEpoch" ->
+                case "masterBrokerId", "masterEpoch", "syncStateSetEpoch", Build.GROUP_LEVEL_KEY ->
                     numbers.put(field, Json.number(WHAT, value));
                 case "inSyncReplicas", "notInSyncReplicas" ->
                     Json.list(WHAT, value, item -> replicas.add(readReplica(item, field.equals("inSyncReplicas"))));
@@ -105,7 +116,8 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
                 numbers.getOrDefault("masterBrokerId", 0L),
                 numbers.getOrDefault("masterEpoch", 0L),
                 numbers.getOrDefault("syncStateSetEpoch", 0L),
-                replicas);
+                replicas,
+                numbers.getOrDefault(Build.GROUP_LEVEL_KEY, 0L).intValue());
     }
 
     private static Replica readReplica(JsonParser json, boolean inSync) throws IOException {
@@ -115,7 +127,8 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
                 Json.parse(WHAT, fields.getOrDefault("brokerId", "")),
                 fields.getOrDefault("brokerAddress", ""),
                 inSync,
-                Boolean.parseBoolean(fields.get("alive")));
+                Boolean.parseBoolean(fields.get("alive")),
+                (int) Json.parse(WHAT, fields.getOrDefault(Build.LEVEL_KEY, "0")));
     }
 
     private static void writeReplicas(JsonGenerator json, String field, Group group, boolean inSync)
@@ -128,6 +141,7 @@ public record GetSyncStateData(List<String> brokerNames) implements Request {
                 json.writeNumberField("brokerId", replica.id);
                 json.writeStringField("brokerAddress", replica.address);
                 json.writeBooleanField("alive", replica.alive);
+                json.writeNumberField(Build.LEVEL_KEY, replica.featureLevel);
                 json.writeEndObject();
             }
         }

@@ -1,9 +1,11 @@
 package io.pharos.protocol.internal.controller;
 
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param masterId {@link #NO_MASTER} if there is none
  * @param minInSync the sync state set never shrinks below this
  * @param members by ascending id
+ * @param featureLevel that the group uses; a member below it is never elected
  */
 public record GroupState(
         String cluster,
@@ -25,8 +28,34 @@ public record GroupState(
         long masterEpoch,
         long setEpoch,
         int minInSync,
-        List<Member> members) {
+        List<Member> members,
+        int featureLevel) {
     public static final long NO_MASTER = 0;
+
+    /** A group at the lowest feature level. */
+    public GroupState(
+            String cluster,
+            String name,
+            long created,
+            long version,
+            long masterId,
+            long masterEpoch,
+            long setEpoch,
+            int minInSync,
+            List<Member> members) {
+        this(cluster, name, created, version, masterId, masterEpoch, setEpoch, minInSync, members, Build.BASE_LEVEL);
+    }
+
+    /** Whether a member's build does not understand the group's state. */
+    public boolean isTooOld(Member member) {
+        return member.featureLevel() < featureLevel;
+    }
+
+    /** The next version, with other feature levels. It keeps the set epoch, so a pending proposal stays valid. */
+    public GroupState withLevels(int level, List<Member> next) {
+        return new GroupState(
+                cluster, name, created, version + 1, masterId, masterEpoch, setEpoch, minInSync, next, level);
+    }
 
     public @Nullable Member member(long id) {
         return members.stream().filter(member -> member.id() == id).findFirst().orElse(null);
@@ -42,22 +71,59 @@ public record GroupState(
 
     /** The next version, with another master and a new master epoch. */
     public GroupState withMaster(long id, List<Member> next) {
-        return new GroupState(cluster, name, created, version + 1, id, masterEpoch + 1, setEpoch + 1, minInSync, next);
+        return new GroupState(
+                cluster, name, created, version + 1, id, masterEpoch + 1, setEpoch + 1, minInSync, next, featureLevel);
     }
 
     /** The next version, with a new set epoch. */
     public GroupState withMembers(List<Member> next, int minimum) {
-        return new GroupState(cluster, name, created, version + 1, masterId, masterEpoch, setEpoch + 1, minimum, next);
+        return new GroupState(
+                cluster, name, created, version + 1, masterId, masterEpoch, setEpoch + 1, minimum, next, featureLevel);
     }
 
     /** As it is sent to brokers and tools. */
     public GroupState withoutTokens() {
         List<Member> shown = members.stream()
-                .map(m -> new Member(m.id(), "", m.address(), m.incarnation(), m.inSync(), m.unsure()))
+                .map(m ->
+                        new Member(m.id(), "", m.address(), m.incarnation(), m.inSync(), m.unsure(), m.featureLevel()))
                 .toList();
-        return new GroupState(cluster, name, created, version, masterId, masterEpoch, setEpoch, minInSync, shown);
+        return new GroupState(
+                cluster, name, created, version, masterId, masterEpoch, setEpoch, minInSync, shown, featureLevel);
     }
 
+    /** Writes a group at the end of a body. A build without feature levels ignores the trailing bytes. */
+    public void writeWithLevels(DataOutput out) throws IOException {
+        write(out);
+        writeLevels(out);
+    }
+
+    public static GroupState readWithLevels(DataInputStream in) throws IOException {
+        return read(in).readLevels(in);
+    }
+
+    /** Writes the levels of the group and of each member. */
+    public void writeLevels(DataOutput out) throws IOException {
+        out.writeInt(featureLevel);
+        for (Member member : members) {
+            out.writeInt(member.featureLevel());
+        }
+    }
+
+    /** This group with the levels that follow, if any do. */
+    public GroupState readLevels(DataInputStream in) throws IOException {
+        if (in.available() == 0) {
+            return this;
+        }
+        int level = in.readInt();
+        List<Member> next = new ArrayList<>();
+        for (Member member : members) {
+            next.add(member.withFeatureLevel(in.readInt()));
+        }
+        return new GroupState(
+                cluster, name, created, version, masterId, masterEpoch, setEpoch, minInSync, List.copyOf(next), level);
+    }
+
+    /** Writes all but the feature levels. */
     public void write(DataOutput out) throws IOException {
         out.writeUTF(cluster);
         out.writeUTF(name);

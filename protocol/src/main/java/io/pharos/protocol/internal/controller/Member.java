@@ -1,5 +1,6 @@
 package io.pharos.protocol.internal.controller;
 
+import io.pharos.protocol.internal.replication.Build;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -11,10 +12,21 @@ import java.io.IOException;
  * @param incarnation grows with each start
  * @param inSync whether it is in the sync state set
  * @param unsure whether it may have lost data since the master last confirmed that it has everything
+ * @param featureLevel that its build last reported
  */
-public record Member(long id, String token, String address, long incarnation, boolean inSync, boolean unsure) {
+public record Member(
+        long id, String token, String address, long incarnation, boolean inSync, boolean unsure, int featureLevel) {
+    /** A member that has reported no feature level. */
+    public Member(long id, String token, String address, long incarnation, boolean inSync, boolean unsure) {
+        this(id, token, address, incarnation, inSync, unsure, Build.BASE_LEVEL);
+    }
+
+    public Member withFeatureLevel(int level) {
+        return new Member(id, token, address, incarnation, inSync, unsure, level);
+    }
+
     public Member with(boolean nowInSync, boolean nowUnsure) {
-        return new Member(id, token, address, incarnation, nowInSync, nowUnsure);
+        return new Member(id, token, address, incarnation, nowInSync, nowUnsure, featureLevel);
     }
 
     void write(DataOutput out) throws IOException {

@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.controller;
 
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence orders the heartbeats of an incarnation
  * @param seenVersion of the newest {@link GroupState} that the replica has
  * @param proposal null for none
+ * @param usedLevel the feature level that its group uses, as far as the replica knows
  */
 public record ReplicaHeartbeat(
         Identity identity,
@@ -29,7 +31,9 @@ public record ReplicaHeartbeat(
         Position position,
         Health health,
         @Nullable Proposal proposal,
-        LogState log)
+        LogState log,
+        Build build,
+        int usedLevel)
         implements Request {
     public static final int NOT_LEADER = 2007;
     public static final RequestSpec<ReplicaHeartbeat> SPEC = new RequestSpec<>(
@@ -45,7 +49,16 @@ public record ReplicaHeartbeat(
             Position position,
             Health health,
             @Nullable Proposal proposal) {
-        this(identity, sequence, seenVersion, position, health, proposal, LogState.UNKNOWN);
+        this(
+                identity,
+                sequence,
+                seenVersion,
+                position,
+                health,
+                proposal,
+                LogState.UNKNOWN,
+                Build.UNREPORTED,
+                Build.BASE_LEVEL);
     }
 
     /**
@@ -114,7 +127,7 @@ public record ReplicaHeartbeat(
             return Wire.encode(this, (self, out) -> {
                 out.writeLong(id);
                 out.writeBoolean(stepDown);
-                group.write(out);
+                group.writeWithLevels(out);
             });
         }
 
@@ -122,7 +135,7 @@ public record ReplicaHeartbeat(
             return Wire.decode(
                     "REPLICA_HEARTBEAT response",
                     body,
-                    in -> new Answer(in.readLong(), in.readBoolean(), GroupState.read(in)));
+                    in -> new Answer(in.readLong(), in.readBoolean(), GroupState.readWithLevels(in)));
         }
     }
 
@@ -158,6 +171,8 @@ public record ReplicaHeartbeat(
             });
         }
         log.write(out);
+        build.write(out);
+        out.writeInt(usedLevel);
     }
 
     private static ReplicaHeartbeat read(DataInputStream in) throws IOException {
@@ -176,7 +191,9 @@ public record ReplicaHeartbeat(
                 new Position(in.readLong(), in.readLong(), in.readLong()),
                 Health.valueOf(in.readUTF()),
                 in.readBoolean() ? new Proposal(in.readLong(), in.readLong(), readMembers(in)) : null,
-                LogState.read(in));
+                LogState.read(in),
+                Build.read(in),
+                in.available() == 0 ? Build.BASE_LEVEL : in.readInt());
     }
 
     private static Map<Long, Long> readMembers(DataInputStream in) throws IOException {

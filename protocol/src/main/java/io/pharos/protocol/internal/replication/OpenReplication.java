@@ -7,12 +7,14 @@ import java.util.List;
 
 /**
  * OPEN_REPLICATION (31080): a slave opens a session with its master. Responses: 0 with an {@link Answer}; 14 from a broker
- * that is not the master of that epoch; 16 for an unknown slave or an id that is in use.
+ * that is not the master of that epoch; 16 for an unknown slave, an id that is in use, or a build below the group's
+ * feature level.
  *
  * @param epoch the master epoch that the slave knows; 0 with fixed roles
  * @param learner whether the slave never joins the sync state set
  */
-public record OpenReplication(String group, long id, String address, long incarnation, long epoch, boolean learner)
+public record OpenReplication(
+        String group, long id, String address, long incarnation, long epoch, boolean learner, Build build)
         implements Request {
     public static final RequestSpec<OpenReplication> SPEC = new RequestSpec<>(
             31_080,
@@ -26,7 +28,13 @@ public record OpenReplication(String group, long id, String address, long incarn
                             in.readUTF(),
                             in.readLong(),
                             in.readLong(),
-                            in.readBoolean())));
+                            in.readBoolean(),
+                            Build.read(in))));
+
+    /** The request of this build. */
+    public OpenReplication(String group, long id, String address, long incarnation, long epoch, boolean learner) {
+        this(group, id, address, incarnation, epoch, learner, Build.CURRENT);
+    }
 
     @Override
     public RequestSpec<OpenReplication> spec() {
@@ -42,6 +50,7 @@ public record OpenReplication(String group, long id, String address, long incarn
             out.writeLong(incarnation);
             out.writeLong(epoch);
             out.writeBoolean(learner);
+            build.write(out);
         }));
     }
 

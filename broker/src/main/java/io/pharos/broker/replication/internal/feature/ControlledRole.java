@@ -83,6 +83,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
                 Duration.ofMillis(Math.max(MIN_LAG_MILLIS, config.get(ReplicationKeys.MAX_LAG))),
                 config.get(ReplicationKeys.LEARNER));
         replica = new Replica(replication.context, settings, this, replication.sender, replicaFiles.epochs());
+        storage.state().level().peers(() -> replication.levels.peersIn(replica.group()));
         Peers relays = replication.newPeers("relay");
         relaying = new EventLoop("relay");
         gate = new MasterGate(relaying, relays, clock, replica::id);
@@ -242,8 +243,14 @@ final class ControlledRole implements RoleMode, ReplicaHost {
             storedNanos = now;
         }
         return storage.store().refusal().isEmpty()
+                && storage.state().problem() == null
                 && now - storedNanos < STUCK_NANOS
                 && TimeUnit.MILLISECONDS.toNanos(storage.store().appendingMillis()) < STUCK_NANOS;
+    }
+
+    @Override
+    public int usedLevel() {
+        return storage.state().level().inUse();
     }
 
     @Override

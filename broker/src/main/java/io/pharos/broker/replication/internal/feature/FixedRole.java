@@ -8,6 +8,7 @@ import io.pharos.broker.replication.internal.ClassicMaster;
 import io.pharos.broker.replication.internal.FixedAcks;
 import io.pharos.broker.replication.internal.FixedSlave;
 import io.pharos.broker.replication.internal.GroupDirectory;
+import io.pharos.broker.replication.internal.KnownSlaves;
 import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
@@ -49,13 +50,14 @@ final class FixedRole implements RoleMode {
     private boolean refusing;
     private @Nullable HaListener listener;
 
-    FixedRole(ReplicationFeature replication) {
+    FixedRole(ReplicationFeature replication, KnownSlaves known) {
         this.replication = replication;
         config = replication.config.get();
         storage = replication.storage;
         ReplicaContext context = replication.context;
         directory = new GroupDirectory(context.peers(), replication.config, context.clock());
         acks = new FixedAcks(config, context.log(), replication.sender);
+        storage.state().level().peers(known::all);
         masterStatus = acks.status();
         statusNanos = context.nowNanos();
 

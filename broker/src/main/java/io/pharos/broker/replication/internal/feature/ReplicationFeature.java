@@ -15,10 +15,12 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.replication.internal.ApacheMaster;
+import io.pharos.broker.replication.internal.KnownSlaves;
 import io.pharos.broker.replication.internal.LogSender;
 import io.pharos.broker.replication.internal.MasterHandlers;
 import io.pharos.broker.replication.internal.OffsetForwarder;
 import io.pharos.broker.replication.internal.ReplicaContext;
+import io.pharos.broker.replication.internal.ReplicaLevels;
 import io.pharos.broker.replication.internal.ReplicationStatus;
 import io.pharos.broker.replication.internal.SlaveAdmission;
 import io.pharos.broker.replication.internal.SlaveProofs;
@@ -31,6 +33,7 @@ import io.pharos.protocol.broker.GetBrokerHaStatus;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.SerializeType;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
@@ -85,6 +88,7 @@ public final class ReplicationFeature implements Feature {
     final LogSender sender;
     final SlaveAdmission admission;
     final SnapshotImport snapshots;
+    final ReplicaLevels levels;
 
     private final EventLoop roles = new EventLoop("replication-role");
     private final WorkerPool io = new WorkerPool("replication-io", IO_THREADS, IO_QUEUE);
@@ -127,10 +131,11 @@ public final class ReplicationFeature implements Feature {
             admission = new SlaveAdmission(start, access.rules());
             snapshots = new SnapshotImport(log, storage.state(), context.peers(), directory.resolve("import"));
             SnapshotExport export = new SnapshotExport(log, storage.state(), directory.resolve("export"));
-            handlers = new MasterHandlers(start.identity().name(), loop, io, sender, export, admission);
-            mode = start.get(ReplicationKeys.CONTROLLER_MODE)
-                    ? new ControlledRole(this, directory)
-                    : new FixedRole(this);
+            boolean controlled = start.get(ReplicationKeys.CONTROLLER_MODE);
+            KnownSlaves known = new KnownSlaves(directory.resolve("slaves"));
+            levels = new ReplicaLevels(storage.state().level(), controlled ? slave -> {} : known::remember);
+            handlers = new MasterHandlers(start.identity().name(), loop, io, sender, export, admission, levels);
+            mode = controlled ? new ControlledRole(this, directory) : new FixedRole(this, known);
         } catch (IOException | RuntimeException failure) {
             endThreads();
             throw failure;
@@ -199,8 +204,14 @@ public final class ReplicationFeature implements Feature {
         ReplicationStatus status = status();
         all.put("pharosRole", status.master() ? "master" : "slave");
         all.put("pharosReplicaId", Long.toString(status.id()));
-        if (status.problem() != null) {
-            all.put("pharosReplicationProblem", status.problem());
+        all.put(Build.VERSION_KEY, Build.CURRENT.version());
+        all.put(Build.LEVEL_KEY, Integer.toString(Build.CURRENT.featureLevel()));
+        all.put(Build.GROUP_LEVEL_KEY, Integer.toString(storage.state().level().inUse()));
+        String problem = storage.state().problem() == null
+                ? status.problem()
+                : storage.state().problem();
+        if (problem != null) {
+            all.put("pharosReplicationProblem", problem);
         }
         ReplicaLog log = storage.store().log();
         long corrupt = log.firstCorrupt() >= 0 ? log.firstCorrupt() : log.corruptRecord();

@@ -1,0 +1,10 @@
+package io.pharos.broker.state.internal;
+
+/** A state record was written by a newer build. Neither it nor a later record may be applied. */
+final class UnknownStateException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    UnknownStateException(String message) {
+        super(message, null, false, false);
+    }
+}

@@ -1,0 +1,67 @@
+package io.pharos.protocol.internal.replication;
+
+import io.pharos.protocol.frame.ExtFields;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The build that a Pharos server runs.
+ *
+ * @param featureLevel the highest level of replicated state that it understands
+ */
+public record Build(String version, int featureLevel) {
+    /** The level of a new group, and of a build that reports none. */
+    public static final int BASE_LEVEL = 1;
+
+    /** Raise it for each release that adds a kind of replicated state. Level 2: settings and discarded transactions. */
+    public static final int MAX_LEVEL = 2;
+
+    public static final String VERSION_KEY = "pharosVersion";
+    public static final String LEVEL_KEY = "pharosFeatureLevel";
+
+    /** Names the level that a group uses, in runtime info and in the controller's responses. */
+    public static final String GROUP_LEVEL_KEY = "pharosGroupFeatureLevel";
+
+    public static final Build CURRENT = new Build(
+            Objects.requireNonNullElse(Build.class.getPackage().getImplementationVersion(), "unpackaged"), MAX_LEVEL);
+
+    /** A build that predates feature levels. */
+    public static final Build UNREPORTED = new Build("unknown", BASE_LEVEL);
+
+    /** Writes the trailing fields of a body. */
+    public void write(DataOutput out) throws IOException {
+        out.writeInt(featureLevel);
+        out.writeUTF(version);
+    }
+
+    /** Reads trailing fields, which an older peer does not send. */
+    public static Build read(DataInputStream in) throws IOException {
+        if (in.available() == 0) {
+            return UNREPORTED;
+        }
+        int level = in.readInt();
+        return new Build(in.readUTF(), level);
+    }
+
+    /** Adds the fields that {@link #from} reads to a response. */
+    public ExtFields addTo(ExtFields fields) {
+        ExtFields.Builder all = ExtFields.builder();
+        fields.forEach(all::put);
+        return all.put(VERSION_KEY, version).put(LEVEL_KEY, featureLevel).build();
+    }
+
+    /** Reads response fields or runtime info of a Pharos server. */
+    public static Build from(Function<String, @Nullable String> fields) {
+        String version = fields.apply(VERSION_KEY);
+        return version == null ? UNREPORTED : new Build(version, parseLevel(fields.apply(LEVEL_KEY)));
+    }
+
+    /** A missing or malformed level counts as the lowest. */
+    public static int parseLevel(@Nullable String text) {
+        return text != null && text.matches("[1-9]\\d{0,8}") ? Integer.parseInt(text) : BASE_LEVEL;
+    }
+}
