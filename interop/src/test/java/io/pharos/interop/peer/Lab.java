@@ -105,8 +105,13 @@ public final class Lab implements AutoCloseable {
 
     /** The same after a prefix, such as one that enters a network namespace. */
     public ChildJvm pharos(List<String> prefix, List<String> arguments) {
+        return pharos(prefix, ownClasspath(), arguments);
+    }
+
+    /** The same with the class path of another build. */
+    public ChildJvm pharos(List<String> prefix, String classpath, List<String> arguments) {
         ChildJvm child = ChildJvm.start(
-                new ChildJvm.Launch(prefix, home("pharos"), ownClasspath(), OUR_OPTIONS, MAIN, arguments), true);
+                new ChildJvm.Launch(prefix, home("pharos"), classpath, OUR_OPTIONS, MAIN, arguments), true);
         return keep(child, child::close);
     }
 
@@ -248,7 +253,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /** What Pharos needs, and nothing that only its tests need. */
-    private static String ownClasspath() {
+    public static String ownClasspath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.contains("rocketmq") || entry.contains("rocketmq-proto"))
                 .filter(entry -> !entry.endsWith("test-classes"))

@@ -8,24 +8,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A Pharos name server or broker that keeps its address and directory over restarts. */
 final class Server {
     final String address;
     final Path directory;
-    private final Supplier<ChildJvm> launcher;
+    private final Function<String, ChildJvm> launcher;
+    private String classpath;
     private ChildJvm process;
 
     Server(Lab lab, List<String> prefix, String command, String address, Path directory, List<String> settings) {
+        this(lab, prefix, Lab.ownClasspath(), command, address, directory, settings);
+    }
+
+    Server(
+            Lab lab,
+            List<String> prefix,
+            String classpath,
+            String command,
+            String address,
+            Path directory,
+            List<String> settings) {
+        this.classpath = classpath;
         this.address = address;
         this.directory = directory;
         List<String> arguments = new ArrayList<>(
                 List.of(command, "--listen", address, "--data", directory.toString(), "--set", "metricsPort=-1"));
         settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
-        launcher = () -> lab.pharos(prefix, arguments);
-        process = launcher.get();
+        launcher = build -> lab.pharos(prefix, build, arguments);
+        process = launcher.apply(classpath);
     }
 
     ChildJvm process() {
@@ -34,7 +47,14 @@ final class Server {
 
     void restart() {
         process.close();
-        process = launcher.get();
+        process = launcher.apply(classpath);
+    }
+
+    /** Stops the process with SIGTERM, and starts another build on its directory. */
+    void switchTo(String build) {
+        process.terminate();
+        classpath = build;
+        restart();
     }
 
     /** Kills the process and deletes its directory. */
