@@ -67,8 +67,11 @@ final class Promises {
         Map<String, Long> copies =
                 stored.values().stream().collect(Collectors.groupingBy(body -> body, Collectors.counting()));
         assertThat(missingIn(copies.keySet())).as("acknowledged and lost").isEmpty();
-        seen.forEach((position, body) ->
-                assertThat(stored.get(position)).as("%s", position).isEqualTo(body));
+        assertThat(seen.entrySet().stream()
+                        .filter(entry -> !entry.getValue().equals(stored.get(entry.getKey())))
+                        .limit(20))
+                .as("read or acknowledged at a position that no longer holds it")
+                .isEmpty();
         assertThat(copies.keySet()).noneMatch(body -> body.startsWith(Kind.ROLLED_BACK.name()));
         assertThat(sentOnce.stream().filter(body -> copies.get(body) > 1).toList())
                 .as("sent once and delivered twice")
