@@ -107,13 +107,13 @@ class StandaloneClusterTest {
         ChildJvm cluster = standalone();
         Inspector.eventually("the greeting")
                 .until(() -> !cluster.isAlive() || output(cluster).contains("Ctrl-C"));
-        assertThat(output(cluster)).contains("(master)", "console http://127.0.0.1:", nameServers);
-        assertThat(output(cluster)).contains("gRPC " + address(6), "gRPC " + address(16), "gRPC " + address(26));
         Pattern.compile("node \\d pid (\\d+)")
                 .matcher(output(cluster))
                 .results()
                 .forEach(found -> nodes.add(
                         ProcessHandle.of(Long.parseLong(found.group(1))).orElseThrow()));
+        assertThat(output(cluster)).contains("(master)", "console http://127.0.0.1:", nameServers);
+        assertThat(output(cluster)).contains("gRPC " + address(6), "gRPC " + address(16), "gRPC " + address(26));
         assertThat(nodes).hasSize(3);
         return cluster;
     }
