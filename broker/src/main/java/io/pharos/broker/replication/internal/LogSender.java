@@ -122,15 +122,18 @@ public final class LogSender {
                         "brokerId " + slave.id() + " is in use by the slave at " + previous.slave.address()
                                 + "; give each slave its own brokerId");
             }
-            close(previous, "the slave has connected again");
         }
-        if (sessions.size() >= MAX_SESSIONS) {
+        if (previous == null && sessions.size() >= MAX_SESSIONS) {
             throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "a master serves at most " + MAX_SESSIONS + " slaves");
         }
         SlaveSession session = new SlaveSession(context.random().nextLong(), slave, context.nowNanos());
         session.openedAt = log.stored();
         sessions.put(session.key, session);
         hasSessions = true;
+        if (previous != null) {
+            // Only now, so that the slave never counts as missing.
+            close(previous, "the slave has connected again");
+        }
         if (!ticking) {
             ticking = true;
             context.later(TICK, this::tick);
