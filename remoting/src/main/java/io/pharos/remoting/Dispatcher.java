@@ -3,6 +3,7 @@ package io.pharos.remoting;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import java.util.concurrent.CompletableFuture;
@@ -62,11 +63,16 @@ public final class Dispatcher {
 
     /** Gives the answer to {@code sink} exactly once, on the calling thread or any other. */
     void dispatch(Connection connection, Command command, Consumer<Reply> sink) {
+        dispatch(connection, command, null, sink);
+    }
+
+    /** The same for a request that may be decoded already. Its command then needs no fields. */
+    void dispatch(Connection connection, Command command, @Nullable Request decoded, Consumer<Reply> sink) {
         RequestTable.Route<?> route = table.find(command.code());
         if (route == null) {
             sink.accept(Reply.failed(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, table.refusalOf(command.code())));
         } else if (route.gate() == null) {
-            enter(route, connection, command, null, sink);
+            enter(route, connection, command, decoded, null, sink);
         } else {
             // Before the request takes a place in a queue.
             String credential;
@@ -76,7 +82,7 @@ public final class Dispatcher {
                 sink.accept(replyTo(failure, route, connection));
                 return;
             }
-            enter(route, connection, command, credential, sink);
+            enter(route, connection, command, decoded, credential, sink);
         }
     }
 
@@ -84,14 +90,15 @@ public final class Dispatcher {
             RequestTable.Route<?> route,
             Connection connection,
             Command command,
+            @Nullable Request decoded,
             @Nullable String credential,
             Consumer<Reply> sink) {
         if (route.executor() == null) {
-            run(route, connection, command, credential, sink);
+            run(route, connection, command, decoded, credential, sink);
             return;
         }
         try {
-            route.executor().execute(() -> run(route, connection, command, credential, sink));
+            route.executor().execute(() -> run(route, connection, command, decoded, credential, sink));
         } catch (RejectedExecutionException full) {
             sink.accept(BUSY);
         }
@@ -101,11 +108,12 @@ public final class Dispatcher {
             RequestTable.Route<?> route,
             Connection connection,
             Command command,
+            @Nullable Request decoded,
             @Nullable String credential,
             Consumer<Reply> sink) {
         CompletionStage<Reply> stage;
         try {
-            stage = route.answer(connection, command, credential);
+            stage = route.answer(connection, command, decoded, credential);
         } catch (RuntimeException | Error failure) {
             sink.accept(replyTo(failure, route, connection));
             return;

@@ -15,7 +15,10 @@ import io.netty.util.concurrent.Future;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.internal.PortGuard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -199,9 +202,20 @@ public final class RemotingServer implements AutoCloseable {
      * @return never fails. The caller must release a lent body
      */
     public CompletionStage<Reply> serve(Connection connection, Command request) {
+        return serve(connection, request, null);
+    }
+
+    /** The same without encoding and decoding. The request must be of the type that its spec decodes. */
+    public CompletionStage<Reply> serve(Connection connection, Request request, Language language) {
+        Command header = new Command(
+                request.spec().code(), language, Command.VERSION, 0, 0, null, ExtFields.EMPTY, request.body());
+        return serve(connection, header, request);
+    }
+
+    private CompletionStage<Reply> serve(Connection connection, Command request, @Nullable Request decoded) {
         long began = shared.clock().monotonicNanos();
         CompletableFuture<Reply> response = new CompletableFuture<>();
-        shared.dispatcher().dispatch(connection, request, reply -> {
+        shared.dispatcher().dispatch(connection, request, decoded, reply -> {
             shared.observer()
                     .answered(
                             request.code(), reply.code(), false, shared.clock().monotonicNanos() - began);

@@ -94,8 +94,12 @@ public final class RequestTable {
             return new Route<>(spec, executor, handler, gate, true);
         }
 
-        CompletionStage<Reply> answer(Connection connection, Command command, @Nullable String credential) {
-            return handler.handle(spec.decode(command), new Exchange(connection, command, credential));
+        @SuppressWarnings("unchecked") // The dispatcher finds the route by the code of the decoded request's own spec.
+        CompletionStage<Reply> answer(
+                Connection connection, Command command, @Nullable Request decoded, @Nullable String credential) {
+            return handler.handle(
+                    decoded == null ? spec.decode(command) : (Q) decoded,
+                    new Exchange(connection, command, credential));
         }
     }
 

@@ -4,7 +4,7 @@ import apache.rocketmq.v2.Code;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
@@ -12,7 +12,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.TopicRoute;
-import io.pharos.remoting.Connection;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,14 +57,14 @@ final class Brokers {
      * @param wait how long the broker may hold the request
      */
     CompletableFuture<Reply> call(Caller caller, String brokerName, String topic, Request request, Duration wait) {
-        Request signed = caller.sign(request);
+
         if (brokerName.equals(ownName) && !fixedSlave) {
-            return local(caller, signed, Language.OTHER);
+            return local(caller, request, Language.OTHER);
         }
         return core.cluster()
                 .cachedRoute(topic)
-                .thenCompose(route ->
-                        core.cluster().call(masterOf(route, brokerName, topic), signed, wait.plus(FORWARD_TIMEOUT)))
+                .thenCompose(route -> core.cluster()
+                        .call(masterOf(route, brokerName, topic), caller.sign(request), wait.plus(FORWARD_TIMEOUT)))
                 .whenComplete((response, failure) -> {
                     if (failure != null && Statuses.causeOf(failure) instanceof IOException) {
                         // The client's next attempt then finds a new master.
@@ -75,11 +75,14 @@ final class Brokers {
                         checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
     }
 
-    /** Serves a signed request in this broker. */
-    CompletableFuture<Reply> local(Connection client, Request request, Language language) {
-        Command command = new Command(
-                request.spec().code(), language, Command.VERSION, 0, 0, null, request.toExt(), request.body());
-        return core.dispatch(client, command).toCompletableFuture().thenApply(Brokers::checked);
+    /** Serves a request in this broker. */
+    CompletableFuture<Reply> local(VerifiedConnection client, Request request, Language language) {
+        return core.dispatch(client, request, language).toCompletableFuture().thenApply(Brokers::checked);
+    }
+
+    /** Passes a call that the front end answers itself through the broker's pipeline. */
+    CompletableFuture<Reply> admit(Caller caller, GrpcCall call) {
+        return local(caller, call, Language.OTHER);
     }
 
     private static Reply checked(Reply reply) {

@@ -5,14 +5,11 @@ import io.grpc.Metadata;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.Signatures;
-import io.pharos.protocol.auth.SignedRequest;
-import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.remoting.Connection;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -22,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The client of one call, as the broker sees it. It is open until the call is cancelled. Thread-safe. */
-final class Caller implements Connection {
+final class Caller implements VerifiedConnection {
     private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
     private static final Metadata.Key<String> DATE = header("x-mq-date-time");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
@@ -72,14 +69,11 @@ final class Caller implements Connection {
         if (limited != null) {
             throw new ApiException(Code.TOO_MANY_REQUESTS, limited);
         }
-        ExtFields fields = credential != null
-                ? Signatures.signed(ExtFields.EMPTY, Command.NO_BODY, credential)
-                : ExtFields.builder().put(Signatures.ACCESS_KEY, accessKey).build();
         try {
-            core.checkAccess(this, Command.request(HeartBeat.SPEC.code(), 0, fields, Command.NO_BODY));
+            core.authenticate(this);
         } catch (RequestFailed refusal) {
             connection.refused();
-            throw new ApiException(Code.UNAUTHORIZED, refusal.remark().replace(HeartBeat.SPEC.name(), "call"));
+            throw new ApiException(Code.UNAUTHORIZED, refusal.remark());
         }
         connection.admitted().set(true);
         if (clientId.isBlank() || clientId.length() > MAX_CLIENT_ID_CHARS) {
@@ -89,9 +83,14 @@ final class Caller implements Connection {
         }
     }
 
-    /** A request with the client's verified credential, if it has one. */
-    Request sign(Request request) {
-        return credential == null ? request : new SignedRequest(request, credential);
+    @Override
+    public @Nullable String claimedAccessKey() {
+        return accessKey;
+    }
+
+    @Override
+    public @Nullable Credential credential() {
+        return credential;
     }
 
     String clientId() {

@@ -9,6 +9,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.RenewLease;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.ConsumeMessageDirectly;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
@@ -23,8 +24,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
-import io.pharos.remoting.Connection;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * A client id, which outlives single streams and connections. The broker's registry of clients sees it as one connection, and
  * its requests to the client become telemetry commands. Thread-safe.
  */
-final class ClientSession implements Connection {
+final class ClientSession implements VerifiedConnection {
     /** Clients reopen a broken stream after a second. */
     private static final long RECONNECT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -190,8 +191,14 @@ final class ClientSession implements Connection {
         return List.copyOf(brokers.isProxy() ? producerGroups : halfMessageTopics);
     }
 
-    Request sign(Request request) {
-        return caller.sign(request);
+    @Override
+    public @Nullable String claimedAccessKey() {
+        return caller.claimedAccessKey();
+    }
+
+    @Override
+    public @Nullable Credential credential() {
+        return caller.credential();
     }
 
     /** A producer is registered only while it has a stream, so that checks go to those that can receive them. */
@@ -213,7 +220,7 @@ final class ClientSession implements Connection {
                     caller.clientId(), streams.isEmpty() ? new TreeSet<>() : producerGroups, memberships, 0, false);
             spoken = language;
         }
-        return brokers.local(this, caller.sign(HeartBeat.of(body)), spoken);
+        return brokers.local(this, HeartBeat.of(body), spoken);
     }
 
     boolean hasLeft(long nowNanos) {

@@ -24,6 +24,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.extension.GrpcCall;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ import java.util.function.Supplier;
 /** The methods of {@code apache.rocketmq.v2.MessagingService}. A call succeeds, and its response has the outcome. */
 final class MessagingApi {
     private final BrokerCore core;
+    private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
     private final Routes routes;
@@ -52,6 +54,7 @@ final class MessagingApi {
 
     MessagingApi(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
         this.core = core;
+        this.brokers = brokers;
         this.sessions = sessions;
         statuses = new Statuses(core.clock());
         routes = new Routes(core, brokers);
@@ -67,23 +70,43 @@ final class MessagingApi {
                                 byCode.forEach((code, count) -> all.call(count.doubleValue(), method, code.name()))));
     }
 
-    ServerServiceDefinition definition() {
+    /** The calls that the front end answers itself, once the pipeline has admitted them. */
+    private void addSessionMethods() {
         unary(
                 MessagingServiceGrpc.getQueryRouteMethod(),
-                (request, caller) -> routes.queryRoute(request),
+                (request, caller) -> brokers.admit(
+                                caller,
+                                new GrpcCall(
+                                        GrpcCall.Kind.ROUTE,
+                                        null,
+                                        List.of(request.getTopic().getName())))
+                        .thenCompose(admitted -> routes.queryRoute(request)),
                 QueryRouteResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getQueryAssignmentMethod(),
-                (request, caller) -> routes.queryAssignment(request),
+                (request, caller) -> brokers.admit(
+                                caller,
+                                GrpcCall.of(
+                                        request.getGroup().getName(),
+                                        List.of(request.getTopic().getName())))
+                        .thenCompose(admitted -> routes.queryAssignment(request)),
                 QueryAssignmentResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getHeartbeatMethod(),
-                (request, caller) -> sessions.heartbeat(request, caller),
+                (request, caller) -> brokers.admit(
+                                caller, GrpcCall.of(request.getGroup().getName(), List.of()))
+                        .thenCompose(admitted -> sessions.heartbeat(request, caller)),
                 HeartbeatResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getNotifyClientTerminationMethod(),
-                (request, caller) -> sessions.terminate(caller),
+                (request, caller) -> brokers.admit(
+                                caller, GrpcCall.of(request.getGroup().getName(), List.of()))
+                        .thenCompose(admitted -> sessions.terminate(caller)),
                 NotifyClientTerminationResponse::getStatus);
+    }
+
+    ServerServiceDefinition definition() {
+        addSessionMethods();
         unary(MessagingServiceGrpc.getSendMessageMethod(), producing::send, SendMessageResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getEndTransactionMethod(),
@@ -107,8 +130,9 @@ final class MessagingApi {
         singleRequest(MessagingServiceGrpc.getReceiveMessageMethod(), this::receive);
         service.addMethod(
                 unparsed(MessagingServiceGrpc.getTelemetryMethod()),
-                (call, headers) ->
-                        new TelemetryStream(new ApiCall<>(call, headers, core), core, sessions, statuses).open());
+                (call, headers) -> new TelemetryStream(
+                                new ApiCall<>(call, headers, core), core, brokers, sessions, statuses)
+                        .open());
         return service.build();
     }
 

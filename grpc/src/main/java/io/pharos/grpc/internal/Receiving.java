@@ -107,6 +107,11 @@ final class Receiving {
             }
             waitMillis = Math.min(waitMillis, remainingMillis - freeMillis);
         }
+        if (request.getAttemptId().length() > PopMessage.MAX_ATTEMPT_ID_CHARS) {
+            throw new ApiException(
+                    Code.BAD_REQUEST,
+                    "the attempt id has more than " + PopMessage.MAX_ATTEMPT_ID_CHARS + " characters");
+        }
         GroupConfig config = core.group(group);
         // The queue id is ignored, as by Apache RocketMQ's proxy: some clients only ever name queue 0.
         return new PopMessage(

@@ -3,14 +3,18 @@ package io.pharos.grpc.internal;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.SubscriptionEntry;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.ServerCall;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.extension.GrpcCall;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The Telemetry call: settings from the client, commands to it, and their results. */
@@ -22,12 +26,19 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
 
     private final ApiCall<TelemetryCommand> call;
     private final BrokerCore core;
+    private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
     private volatile Scheduler.@Nullable Cancellation repeating;
     private volatile @Nullable ClientSession session;
 
-    TelemetryStream(ApiCall<TelemetryCommand> call, BrokerCore core, ClientSessions sessions, Statuses statuses) {
+    TelemetryStream(
+            ApiCall<TelemetryCommand> call,
+            BrokerCore core,
+            Brokers brokers,
+            ClientSessions sessions,
+            Statuses statuses) {
+        this.brokers = brokers;
         this.call = call;
         this.core = core;
         this.sessions = sessions;
@@ -64,8 +75,19 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
             TelemetryCommand command = PARSER.parse(bytes);
             ClientSession known = session;
             if (command.hasSettings()) {
-                onSettings(command.getSettings());
-            } else if (known != null) {
+                Settings settings = command.getSettings();
+                CompletableFuture<?> unused = brokers.admit(call.caller(), callOf(settings))
+                        .thenRun(() -> onSettings(settings))
+                        .whenComplete((done, failure) -> {
+                            if (failure == null) {
+                                requestNext();
+                            } else {
+                                refuse(statuses.of(failure));
+                            }
+                        });
+                return;
+            }
+            if (known != null) {
                 known.responded(
                         command.hasThreadStackTrace()
                                 ? command.getThreadStackTrace().getNonce()
@@ -76,6 +98,19 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
             refuse(statuses.of(failure));
             return;
         }
+        requestNext();
+    }
+
+    private static GrpcCall callOf(Settings settings) {
+        Stream<Resource> topics = Stream.concat(
+                settings.getPublishing().getTopicsList().stream(),
+                settings.getSubscription().getSubscriptionsList().stream().map(SubscriptionEntry::getTopic));
+        return GrpcCall.of(
+                settings.getSubscription().getGroup().getName(),
+                topics.map(Resource::getName).toList());
+    }
+
+    private void requestNext() {
         if (call.isReady()) {
             call.memory().drained();
         }

@@ -37,6 +37,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
@@ -61,6 +62,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A broker with gRPC, and clients that use the API directly. */
@@ -83,6 +85,12 @@ final class GrpcRig implements AutoCloseable {
 
     /** The limits of gRPC derive from {@code heapBytes}. */
     GrpcRig(Path directory, Clock clock, long heapBytes, String... settings) throws Exception {
+        this(directory, clock, core -> core, heapBytes, settings);
+    }
+
+    /** The front end sees the broker through {@code view}. */
+    GrpcRig(Path directory, Clock clock, UnaryOperator<BrokerCore> view, long heapBytes, String... settings)
+            throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
                 "bindAddress", "127.0.0.1",
                 "listenPort", Integer.toString(TestPorts.reserve()),
@@ -96,7 +104,7 @@ final class GrpcRig implements AutoCloseable {
         }
         broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
         port = TestPorts.reserve();
-        GrpcPort.open(broker.core(), port, heapBytes);
+        GrpcPort.open(view.apply(broker.core()), port, heapBytes);
         if (!flags.containsKey("brokerId")) {
             createTopic(TOPIC.getName(), Map.of());
         }

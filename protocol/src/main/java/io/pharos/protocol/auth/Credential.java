@@ -47,4 +47,9 @@ public final class Credential {
     public String toString() {
         return "credential[" + accessKey + "]";
     }
+
+    /** Whether another credential has the same name and secret, as after a reload of its file. */
+    public boolean matches(Credential other) {
+        return accessKey.equals(other.accessKey) && secret.equals(other.secret);
+    }
 }

@@ -1,6 +1,7 @@
 package io.pharos.protocol.broker;
 
 import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.RemoveTimers;
@@ -103,6 +104,9 @@ public final class BrokerRequests {
             ListTimers.SPEC,
             RemoveTimers.SPEC,
             GetGrpcEndpoint.SPEC,
+            GrpcCall.ROUTE,
+            GrpcCall.PRODUCER,
+            GrpcCall.CONSUMER,
             PopMessage.SPEC,
             AckMessage.SPEC,
             PeekMessage.SPEC,

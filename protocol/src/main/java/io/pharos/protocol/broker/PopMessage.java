@@ -44,7 +44,7 @@ public record PopMessage(
     /** The most messages of one pop. */
     public static final int MAX_MESSAGES = 32;
 
-    private static final int MAX_ATTEMPT_ID_CHARS = 512;
+    public static final int MAX_ATTEMPT_ID_CHARS = 512;
 
     private static PopMessage decode(Command command) {
         FieldReader fields = new FieldReader(SPEC.name(), command.ext());

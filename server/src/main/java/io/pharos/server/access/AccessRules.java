@@ -1,5 +1,6 @@
 package io.pharos.server.access;
 
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
@@ -10,6 +11,7 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -110,12 +112,12 @@ public final class AccessRules {
             if (!rule.signed() && !identifies) {
                 return null;
             }
-            Credentials.Entry signer = signer(command);
+            Credentials.Entry signer = signer(connection, command);
             if (signer != null && signer.planes().contains(plane)) {
                 return signer.credential().accessKey();
             }
             if (rule.signed()) {
-                throw refused(request, connection, notSigned(rule, plane, command, signer));
+                throw refused(request, connection, notSigned(rule, plane, accessKey(connection, command), signer));
             }
             // As in the original, which ignores signatures: one that is wrong, or not for this plane, is none.
             return null;
@@ -134,14 +136,27 @@ public final class AccessRules {
         if ((allowed != null && !connection.comesFrom(allowed)) || !rule.isCertified(connection)) {
             return false;
         }
-        Credentials.Entry signer = rule.signed() ? signer(command) : null;
+        Credentials.Entry signer = rule.signed() ? signer(connection, command) : null;
         return !rule.signed() || (signer != null && signer.planes().contains(plane));
     }
 
-    private Credentials.@Nullable Entry signer(Command command) {
-        String accessKey = command.ext().get(Signatures.ACCESS_KEY);
+    private static @Nullable String accessKey(Connection connection, Command command) {
+        return connection instanceof VerifiedConnection verified
+                ? verified.claimedAccessKey()
+                : command.ext().get(Signatures.ACCESS_KEY);
+    }
+
+    private Credentials.@Nullable Entry signer(Connection connection, Command command) {
+        String accessKey = accessKey(connection, command);
         Credentials.Entry known = accessKey == null ? null : credentials.get().find(accessKey);
-        return known != null && Signatures.areSigned(command.ext(), command.body(), known.credential()) ? known : null;
+        if (known == null) {
+            return null;
+        }
+        if (connection instanceof VerifiedConnection verified) {
+            Credential credential = verified.credential();
+            return credential != null && known.credential().matches(credential) ? known : null;
+        }
+        return Signatures.areSigned(command.ext(), command.body(), known.credential()) ? known : null;
     }
 
     /**
@@ -180,8 +195,7 @@ public final class AccessRules {
                 + " with a certificate of one of the names listed there";
     }
 
-    private String notSigned(Rule rule, Plane plane, Command command, Credentials.@Nullable Entry signer) {
-        String accessKey = command.ext().get(Signatures.ACCESS_KEY);
+    private String notSigned(Rule rule, Plane plane, @Nullable String accessKey, Credentials.@Nullable Entry signer) {
         if (accessKey == null) {
             return "it is not signed, and " + rule.name()
                     + "Signed=true of the " + server

@@ -3,7 +3,10 @@ package io.pharos.broker.failover.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.broker.replication.internal.SlaveProofs;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -17,6 +20,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.server.internal.Peers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +69,7 @@ public final class MasterGate implements Interceptor {
     private volatile boolean used;
 
     private record Held(
+            Request request,
             Exchange exchange,
             Supplier<CompletionStage<Reply>> handler,
             CompletableFuture<Reply> reply,
@@ -130,7 +135,7 @@ public final class MasterGate implements Interceptor {
     @Override
     public CompletionStage<Reply> intercept(
             Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
-        Held call = new Held(exchange, handler, new CompletableFuture<>(), clock.monotonicNanos());
+        Held call = new Held(request, exchange, handler, new CompletableFuture<>(), clock.monotonicNanos());
         lastRequestNanos = call.sinceNanos;
         used = true;
         // No request overtakes a held one.
@@ -217,7 +222,7 @@ public final class MasterGate implements Interceptor {
     private void relay(Held call, String master) {
         relayed.increment();
         Connection client = call.exchange.connection();
-        Command command = call.exchange.command();
+        Command command = encoded(call);
         RelayRequest request =
                 new RelayRequest(ownId.getAsLong(), client.peer(), List.copyOf(client.certificateNames()), command);
         Duration timeout = command.body().hasRemaining() ? SEND_TIMEOUT : POLL_TIMEOUT;
@@ -230,6 +235,25 @@ public final class MasterGate implements Interceptor {
                 call.reply.complete(new Reply(response.code(), response.remark(), response.ext(), response.body()));
             }
         });
+    }
+
+    /** A front end passes its requests decoded and unsigned, but the master checks them as it checks any. */
+    private static Command encoded(Held call) {
+        Command command = call.exchange.command();
+        if (!(call.exchange.connection() instanceof VerifiedConnection client)) {
+            return command;
+        }
+        ExtFields fields = command.ext().size() == 0 ? call.request.toExt() : command.ext();
+        Credential signer = client.credential();
+        return new Command(
+                command.code(),
+                command.language(),
+                command.version(),
+                0,
+                command.flags(),
+                null,
+                signer == null ? fields : Signatures.signed(fields, command.body(), signer),
+                command.body());
     }
 
     /** The replicas learn of a new master at slightly different times. */

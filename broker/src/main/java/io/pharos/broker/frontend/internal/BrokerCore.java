@@ -7,10 +7,12 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
-import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.ServerMetrics;
 import java.util.concurrent.CompletionStage;
@@ -22,18 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 public interface BrokerCore {
     /**
-     * Serves a request in process.
+     * Serves a request in process, through the whole pipeline but without encoding it.
      *
      * @return never fails. The caller must release a lent body
      */
-    CompletionStage<Reply> dispatch(Connection client, Command request);
+    CompletionStage<Reply> dispatch(VerifiedConnection client, Request request, Language language);
 
     /**
-     * Applies the access rules for clients.
+     * Applies the rule of the client plane, before a call's request is read.
      *
      * @throws io.pharos.protocol.frame.RequestFailed if they refuse the client
      */
-    void checkAccess(Connection client, Command request);
+    void authenticate(VerifiedConnection client);
 
     /** The credential with an access key; null if there is none. */
     @Nullable

@@ -1,5 +1,6 @@
 package io.pharos.broker.frontend.internal.feature;
 
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.base.Clock;
@@ -13,21 +14,30 @@ import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.RemotingSetup;
@@ -35,13 +45,17 @@ import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.access.Plane;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects front ends other than remoting to a broker. Thread-safe. */
 public final class FrontEndFeature implements Feature, BrokerCore {
+    private static final Command NO_REQUEST = Command.request(0, 0, ExtFields.EMPTY, Command.NO_BODY);
+
     private final Supplier<BrokerConfig> config;
     private final Topics topics;
     private final Groups groups;
@@ -75,7 +89,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         this.clients = clients;
         this.server = server;
         this.metrics = metrics;
-        clientGate = access.rules().gate(HeartBeat.SPEC, Plane.CLIENT);
+        clientGate = access.rules().gate(new RequestSpec<>(0, "call", GrpcCall.ROUTE::decode), Plane.CLIENT);
 
         cluster = new ClusterClient(
                 RemotingSetup.ofClient(config.get()),
@@ -95,21 +109,37 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                         GetGrpcEndpoint.SPEC,
                         Handler.answering((request, exchange) ->
                                 Reply.ok(grpcEndpoint(request.topic()).toExt())));
+        for (RequestDescriptor<GrpcCall> call : List.of(
+                query(GrpcCall.ROUTE), client(GrpcCall.PRODUCER, Action.PUB), client(GrpcCall.CONSUMER, Action.SUB))) {
+            broker.requests(call.on(FrontEndFeature::resources).onAnyReplica())
+                    .onEventLoop(call.spec(), Handler.answering((request, exchange) -> Reply.OK));
+        }
         broker.onStop(StopStage.DISCONNECT, report -> {
             stopGrpc.run();
             cluster.close();
         });
     }
 
-    @Override
-    public CompletionStage<Reply> dispatch(Connection client, Command request) {
-        return server.join().serve(client, request);
+    private static List<Resource> resources(GrpcCall call) {
+        return Stream.concat(
+                        Stream.ofNullable(call.group()).map(Resource::group),
+                        call.topics().stream().map(Resource::topic))
+                .toList();
     }
 
     @Override
-    public void checkAccess(Connection client, Command request) {
+    public CompletionStage<Reply> dispatch(VerifiedConnection client, Request request, Language language) {
+        // A renewal's condition is a field that the decoded request has no place for.
+        return request instanceof RenewLease
+                ? server.join()
+                        .serve(client, Command.request(request.spec().code(), 0, request.toExt(), request.body()))
+                : server.join().serve(client, request, language);
+    }
+
+    @Override
+    public void authenticate(VerifiedConnection client) {
         if (clientGate != null) {
-            String unused = clientGate.check(client, request);
+            String unused = clientGate.check(client, NO_REQUEST);
         }
     }
 

@@ -1,0 +1,24 @@
+package io.pharos.remoting.frontend.internal;
+
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.frame.Request;
+import io.pharos.remoting.Connection;
+import org.jspecify.annotations.Nullable;
+
+/** A client whose front end has already verified its signature, so its requests carry none. */
+public interface VerifiedConnection extends Connection {
+    /** The access key that the client named; null for none. */
+    @Nullable
+    String claimedAccessKey();
+
+    /** The credential with which it signed; null if it did not, or if the signature is wrong. */
+    @Nullable
+    Credential credential();
+
+    /** The request as another server must receive it. */
+    default Request sign(Request request) {
+        Credential signer = credential();
+        return signer == null ? request : new SignedRequest(request, signer);
+    }
+}
