@@ -14,10 +14,17 @@ final class GrpcLoad extends SteppedLoad {
     GrpcLoad(Clients clients) {
         super(Duration.ofMillis(100));
         clients.create(TOPIC);
-        grpc = new PopPeers(clients.cluster.lab).java(String.join(";", clients.cluster.grpcEndpoints));
-        Inspector.eventually("a gRPC send").untilAsserted(() -> step(0));
+        // A producer whose first settings response comes too late never recovers, so each attempt starts a new one.
+        grpc = Inspector.eventually("a gRPC send").until(() -> connect(clients.cluster), connected -> true);
+        deliveries.expect("first");
         Inspector.eventually("the push consumer").untilAsserted(() -> grpc.push(TOPIC, TOPIC));
         Inspector.eventually("a gRPC delivery").untilAsserted(this::assertDelivered);
+    }
+
+    private static GrpcClient connect(Cluster cluster) {
+        GrpcClient client = new PopPeers(cluster.lab).java(String.join(";", cluster.grpcEndpoints));
+        client.send(TOPIC, "first", "tag");
+        return client;
     }
 
     @Override
