@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
+import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GetGroupConfig;
 import io.pharos.protocol.broker.GetTopicConfig;
@@ -18,6 +19,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
+import io.pharos.protocol.message.SysFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +83,23 @@ class StoredFormatsTest {
                         .containsExactly("level1", "level2");
             });
         }
+    }
+
+    /** A single broker at feature level 2 has discarded two transactions, and one of them was then rolled back. */
+    @Test
+    void storeOfLevel2KeepsItsLevelAndItsDiscardedTransactions(@TempDir Path directory) throws Exception {
+        unzip("/formats/level2-stopped.zip", directory);
+        try (DeferredRig rig = new DeferredRig(directory, SETTINGS)) {
+            assertThat(rig.stat("pharosGroupFeatureLevel")).isEqualTo(2);
+            assertThat(rig.ask(lateCommit("dropped", 0, 539)).code()).isNotZero();
+            assertThat(rig.ask(lateCommit("late", 1, 826)).code()).isZero();
+            assertThat(rig.bodies(DeferredRig.TOPIC)).containsExactly("first", "late");
+        }
+    }
+
+    private static EndTransaction lateCommit(String id, long queueOffset, long physicalOffset) {
+        return new EndTransaction(
+                DeferredRig.TOPIC, DeferredRig.GROUP, queueOffset, physicalOffset, SysFlag.COMMIT, false, id);
     }
 
     private boolean isMaster(Broker broker) throws Exception {

@@ -8,7 +8,9 @@ import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
 import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
 import io.pharos.admin.internal.cluster.Topology.Role;
+import io.pharos.protocol.internal.replication.Build;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReplicationChecksTest {
@@ -39,6 +41,22 @@ class ReplicationChecksTest {
                 .containsExactly(
                         "SYNC_STATE_SET b: running replicas in sync: 1, minInSyncReplicas: 2; sends are rejected",
                         "REPLICATION b/2 at s:1: the logs have diverged");
+    }
+
+    @Test
+    void replicaThatIsTooOldIsNamedBeforeAndAfterTheLevelRises() {
+        List<Replica> replicas = List.of(
+                new Replica(1, Role.MASTER, "m:1", true, true, null, null, null, new Build("new", 2)),
+                new Replica(2, Role.SLAVE, "s:1", true, true, 0L, null, null, Build.UNREPORTED));
+        Map.of(1, "cannot use the features of level 2", 2, "is never elected").forEach((level, consequence) -> {
+            Group group = new Group("c", "b", List.of(), null, null, null, replicas, level);
+            assertThat(ReplicationChecks.examine(new ReplicaGroups(List.of(group), List.of())))
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.subject()).isEqualTo("b/2 at s:1");
+                        assertThat(finding.problem()).contains("is too old", consequence);
+                    });
+        });
     }
 
     @Test
