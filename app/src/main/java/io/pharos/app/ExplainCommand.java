@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 /** Says why a name server answers a route query as it does. */
 @CommandLine.Command(
         name = "explain",
-        description = "Says why a topic has the route that it has, or none.",
-        footer = "Exit code: 0 clients get a route, 1 they do not, 2 no answer or a bad option.",
+        description = "Explains a topic's route, or why it has none.",
+        footer = "Exit code: 0 clients get a route, 1 they do not, 2 no response or a bad option.",
         sortOptions = false,
         exitCodeOnExecutionException = ClientCommand.USAGE)
 final class ExplainCommand extends ClientCommand {
@@ -36,7 +36,7 @@ final class ExplainCommand extends ClientCommand {
             description = "As for a client at this address (IP or IP:PORT).")
     private @Nullable String client;
 
-    @Option(names = "--json", description = "Prints the answer as it is (docs/protocol-extensions.md).")
+    @Option(names = "--json", description = "Prints the raw response (docs/protocol-extensions.md).")
     private boolean json;
 
     @Option(

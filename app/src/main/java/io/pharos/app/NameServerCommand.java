@@ -40,7 +40,7 @@ final class NameServerCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--namesrvAddr"},
             paramLabel = "LIST",
-            description = "Accepted without effect, as by the original.")
+            description = "Accepted without effect, as in Apache RocketMQ.")
     private @Nullable String nameServers;
 
     NameServerCommand(IntConsumer end) {

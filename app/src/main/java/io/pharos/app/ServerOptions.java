@@ -16,25 +16,24 @@ final class ServerOptions {
     @Option(
             names = {"-c", "--configFile"},
             paramLabel = "FILE",
-            description = "Properties file, the original's keys are accepted.")
+            description = "Properties file; Apache RocketMQ's keys are accepted.")
     private @Nullable Path configFile;
 
     @Option(
             names = {"-p", "--printConfigItem", "-m", "--printImportantConfig"},
-            description = "Prints all settings and ends.")
+            description = "Prints all settings and exits.")
     private boolean print;
 
     @Option(
             names = "--listen",
             paramLabel = "[ADDRESS:]PORT",
-            description = "Where to listen; by default everywhere, on the original's port.")
+            description = "Listen address; by default all interfaces, on Apache RocketMQ's port.")
     private @Nullable String listen;
 
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
-            description =
-                    "Folder of all files; by default store at home for a broker, namesrv/pharos-PORT for a name server.")
+            description = "Data directory; by default ~/store for a broker, ~/namesrv/pharos-PORT for a name server.")
     private @Nullable Path data;
 
     @Option(

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         mixinStandardHelpOptions = true,
         name = "standalone",
-        description = "Runs name server, broker and web console in one process, with their data in a local folder.",
+        description = "Runs name server, broker and web console in one process, with their data in a local directory.",
         sortOptions = false,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class StandaloneCommand implements Callable<Integer> {
@@ -44,7 +44,7 @@ final class StandaloneCommand implements Callable<Integer> {
     @Option(names = "--broker-port", description = "Port of the broker; default 10911.")
     private @Nullable String brokerPort;
 
-    @Option(names = "--data", paramLabel = "FOLDER", description = "Folder of all files; default data/standalone.")
+    @Option(names = "--data", paramLabel = "FOLDER", description = "Data directory; default data/standalone.")
     private @Nullable Path data;
 
     @Option(

@@ -34,13 +34,13 @@ class DamagedStartTest {
 
             assertThat(log)
                     .anySatisfy(line -> assertThat(line)
-                            .contains("kv file damaged", "kvConfig.json.damaged-1", "used=[" + folder)
+                            .contains("kv file corrupt", "kvConfig.json.damaged-1", "used=[" + folder)
                             .contains("kvConfig.json.gen-7"))
                     .anySatisfy(line ->
-                            assertThat(line).contains("live configuration damaged", "live.damaged-1", "live.gen-1"))
+                            assertThat(line).contains("live configuration corrupt", "live.damaged-1", "live.gen-1"))
                     .anySatisfy(line -> assertThat(line)
                             .contains("live configuration applied key=[waitSecondsForService] value=[7]"))
-                    .anySatisfy(line -> assertThat(line).contains("warm-start copy damaged", "routes.damaged-1"));
+                    .anySatisfy(line -> assertThat(line).contains("warm-start copy corrupt", "routes.damaged-1"));
             assertThat(folder.resolve("kvConfig.json.damaged-1")).hasContent("{\"configTable\":{\"ns\":{\"k\":");
             assertThat(folder.resolve("live.damaged-1")).hasContent("garbage");
             assertThat(folder.resolve("routes.damaged-1")).isEmptyFile();
@@ -68,8 +68,8 @@ class DamagedStartTest {
             try (ServerProcess second = nameServer("--data", folder.toString())) {
                 assertThat(second.end()).isEqualTo(255);
                 assertThat(second.errors())
-                        .containsExactly("pharos: name server not started: data folder " + folder
-                                + " is in use by another name server; stop it or give another folder with --data");
+                        .containsExactly("pharos: name server not started: data directory " + folder
+                                + " is in use by another name server; stop it or give another directory with --data");
             }
         }
     }

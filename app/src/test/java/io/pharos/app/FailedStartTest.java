@@ -101,7 +101,7 @@ class FailedStartTest {
         assertThat(outcome.code()).isEqualTo(-1);
         assertThat(outcome.line())
                 .isEqualTo("pharos: broker not started: invalid configuration: " + key
-                        + "=nowhere.invalid is no address, nor a name that this machine can look up");
+                        + "=nowhere.invalid is not an address or a name that this host can resolve");
     }
 
     @Test
@@ -182,7 +182,7 @@ class FailedStartTest {
         for (Path data :
                 List.of(file, file.resolve("below"), file.resolve("far").resolve("below"))) {
             failsOn(data)
-                    .startsWith(NOT_STARTED + "data folder " + data + " cannot be ")
+                    .startsWith(NOT_STARTED + "data directory " + data + " cannot be ")
                     .contains("--data");
         }
     }
@@ -194,22 +194,22 @@ class FailedStartTest {
         Assumptions.assumeTrue(Files.isDirectory(Path.of("/proc/self")));
 
         failsOn(data)
-                .startsWith(NOT_STARTED + "data folder " + data + " cannot be used (")
-                .endsWith("); give a folder that can be written to with --data");
+                .startsWith(NOT_STARTED + "data directory " + data + " cannot be used (")
+                .endsWith("); give a writable directory with --data");
     }
 
     @Test
     void aStoreFolderThatIsAFileOrCannotBeWrittenTo() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "x");
         brokerFailsOn(file)
-                .isEqualTo("pharos: broker not started: store folder " + file + " cannot be used (" + file
-                        + " is no folder); give a folder that can be written to as storePathRootDir (--data)");
+                .isEqualTo("pharos: broker not started: store directory " + file + " cannot be used (" + file
+                        + " is not a directory); give a writable directory as storePathRootDir (--data)");
 
         Path data = Path.of("/proc/self/pharos");
         Assumptions.assumeTrue(Files.isDirectory(Path.of("/proc/self")));
         brokerFailsOn(data)
-                .startsWith("pharos: broker not started: store folder " + data + " cannot be used (")
-                .endsWith("); give a folder that can be written to as storePathRootDir (--data)");
+                .startsWith("pharos: broker not started: store directory " + data + " cannot be used (")
+                .endsWith("); give a writable directory as storePathRootDir (--data)");
     }
 
     @Test
@@ -221,9 +221,9 @@ class FailedStartTest {
                 FileLock held = other.lock(0, 1, false)) {
             assertThat(held.isValid()).isTrue();
             brokerFailsOn(data)
-                    .isEqualTo(
-                            "pharos: broker not started: store folder " + data + " is in use by another broker; stop it"
-                                    + " or give this one a storePathRootDir (--data) of its own");
+                    .isEqualTo("pharos: broker not started: store directory " + data
+                            + " is in use by another broker; stop it"
+                            + " or give this one a storePathRootDir (--data) of its own");
         }
         assertThat(data).isDirectoryNotContaining(file -> !file.endsWith("lock"));
     }

@@ -22,7 +22,11 @@ final class Arrivals implements ArrivalListener {
                 listener.arrived(topic, queueId, nextOffset);
             } catch (RuntimeException failure) {
                 // The message is stored: neither its sender nor those who wait for the next one may pay for this.
-                LOG.error("arrival not told topic=[{}] queue=[{}]", topic, queueId, failure);
+                LOG.error(
+                        "arrival listener failed, delivery may be delayed topic=[{}] queue=[{}]",
+                        topic,
+                        queueId,
+                        failure);
             }
         }
     }

@@ -123,8 +123,8 @@ final class Assembly implements Contributions {
             try {
                 task.accept(report);
             } catch (RuntimeException failure) {
-                LOG.error("a step of the stop failed stage=[{}]", stage, failure);
-                report.problem("a step of the stop failed, see the log: " + failure);
+                LOG.error("a shutdown step failed stage=[{}]", stage, failure);
+                report.problem("a shutdown step failed, see the log: " + failure);
             }
         }
     }

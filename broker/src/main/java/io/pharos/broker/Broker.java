@@ -274,7 +274,7 @@ public final class Broker implements AutoCloseable {
                 parts.add(delayed + " delayed messages wait for its next start");
             }
             if (!untold.isEmpty()) {
-                parts.add("name servers were not told: " + untold);
+                parts.add("unregistering from name servers failed: " + untold);
             }
             return String.join("; ", parts);
         }

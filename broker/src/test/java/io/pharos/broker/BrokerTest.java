@@ -257,7 +257,7 @@ class BrokerTest {
         Broker broker = rig.broker(folder);
         assertThatThrownBy(() -> rig.broker(folder))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("store folder " + folder + " is in use by another broker")
+                .hasMessageContaining("store directory " + folder + " is in use by another broker")
                 .hasMessageContaining("storePathRootDir");
         assertThat(rig.send(broker, "T", "one", "").code()).isZero();
     }
@@ -349,7 +349,7 @@ class BrokerTest {
             gone.close();
             Broker.LeftBehind left = broker.stop();
             assertThat(left.untold()).containsOnlyKeys(gone.address());
-            assertThat(left.sentence()).startsWith("name servers were not told: {" + gone.address() + "=");
+            assertThat(left.sentence()).startsWith("unregistering from name servers failed: {" + gone.address() + "=");
         }
     }
 

@@ -206,7 +206,7 @@ class ConsumingTest {
      {'groupName':'NAME','subscriptionDataSet':[{'topic':'NAME'},{'topic':'%RETRY%NAME'}]}]}
     """);
 
-        assertThat(connections()).contains("%RETRY%").doesNotContain("subscribes otherwise");
+        assertThat(connections()).contains("%RETRY%").doesNotContain("subscribes differently");
     }
 
     private Command heartbeat(BrokerRig client, String json) throws Exception {

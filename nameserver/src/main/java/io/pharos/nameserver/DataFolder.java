@@ -29,24 +29,24 @@ final class DataFolder implements AutoCloseable {
             lock = FolderLock.take(path);
         } catch (FileAlreadyExistsException noFolder) {
             throw new IOException(
-                    "data folder " + path + " cannot be made: " + noFolder.getFile()
-                            + " is no folder; give another folder with --data",
+                    "data directory " + path + " cannot be created: " + noFolder.getFile()
+                            + " is not a directory; give another directory with --data",
                     noFolder);
         } catch (FileSystemException failure) {
             throw new IOException(
-                    "data folder " + path + " cannot be used ("
+                    "data directory " + path + " cannot be used ("
                             + failure.getClass().getSimpleName()
-                            + "); give a folder that can be written to with --data",
+                            + "); give a writable directory with --data",
                     failure);
         } catch (IOException failure) {
             throw new IOException(
-                    "data folder " + path + " cannot be locked: " + failure.getMessage()
-                            + "; give a folder on another file system with --data",
+                    "data directory " + path + " cannot be locked: " + failure.getMessage()
+                            + "; give a directory on another file system with --data",
                     failure);
         }
         if (lock == null) {
-            throw new IOException("data folder " + path
-                    + " is in use by another name server; stop it or give another folder with --data");
+            throw new IOException("data directory " + path
+                    + " is in use by another name server; stop it or give another directory with --data");
         }
         return new DataFolder(path, lock);
     }

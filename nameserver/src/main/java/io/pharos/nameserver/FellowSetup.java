@@ -57,24 +57,25 @@ final class FellowSetup {
                 }));
         metrics.gauges(
                 "pharos_fellow_up",
-                "1 when the last answer of a fellow name server was good, else 0.",
+                "1 when the last response of a peer name server was valid, else 0.",
                 List.of("fellow"),
                 values -> fellows.forEach((address, answering, ahead, missingHere, missingThere) ->
                         values.call(answering ? 1 : 0, address)));
         metrics.gauges(
                 "pharos_fellow_clock_ahead_seconds",
-                "By how much the clock of a fellow was ahead at its last good answer; negative when it was behind.",
+                "By how much the clock of a peer was ahead at its last valid response; negative"
+                        + " when it was behind.",
                 List.of("fellow"),
                 values -> fellows.forEach((address, answering, ahead, missingHere, missingThere) ->
                         values.call(ahead.toMillis() / 1_000.0, address)));
-        metrics.counter("pharos_fences_learned_total", "Decisions of fellows that were news.", fellows::learned);
+        metrics.counter("pharos_fences_learned_total", "New fence decisions learned from peers.", fellows::learned);
         metrics.counter(
                 "pharos_fellow_unsigned_total",
-                "Answers of fellows that were refused because they were not signed as they must be.",
+                "Responses of peers that were refused because they were not signed as they must be.",
                 fellows::unsigned);
         metrics.counter(
                 "pharos_fellow_malformed_total",
-                "Answers of fellows that were refused because they were not well-formed.",
+                "Responses of peers that were refused because they were not well-formed.",
                 fellows::malformed);
     }
 }

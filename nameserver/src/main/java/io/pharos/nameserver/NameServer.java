@@ -296,7 +296,7 @@ public final class NameServer implements AutoCloseable {
         try {
             folder.close();
         } catch (IOException failure) {
-            LOG.warn("data folder not released folder=[{}]", folder.path(), failure);
+            LOG.warn("releasing the data directory failed folder=[{}]", folder.path(), failure);
         }
         LOG.info("name server stopped");
     }

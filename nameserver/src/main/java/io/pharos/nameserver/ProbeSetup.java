@@ -23,7 +23,7 @@ final class ProbeSetup {
                 "pharos_own_network_distrusted",
                 "1 while so many brokers are silent that all routes are kept, else 0.",
                 () -> routes.distrustsItself() ? 1 : 0);
-        metrics.counter("pharos_probes_sent_total", "Signs of life that silent brokers were asked for.", probes::sent);
-        metrics.counter("pharos_probes_answered_total", "Signs of life that came when asked for.", probes::answers);
+        metrics.counter("pharos_probes_sent_total", "Probes sent to unresponsive brokers.", probes::sent);
+        metrics.counter("pharos_probes_answered_total", "Probe responses received.", probes::answers);
     }
 }

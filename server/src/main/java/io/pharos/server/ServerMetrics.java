@@ -50,7 +50,7 @@ public class ServerMetrics implements RemotingObserver {
             .register(registry);
     private final Counter damage = Counter.builder()
             .name("pharos_damaged_files_total")
-            .help("Files that were found damaged and set aside, by kind.")
+            .help("Files that were found corrupt and set aside, by kind.")
             .labelNames("kind")
             .register(registry);
 

@@ -41,9 +41,9 @@ public final class Vitals {
     }
 
     private enum Phase {
-        STARTING("starting: files are read, nothing is answered yet"),
+        STARTING("starting: loading files, requests are not served yet"),
         SERVING("serving"),
-        STOPPING("stopping: what was accepted is finished, nothing more is taken");
+        STOPPING("stopping: finishing accepted requests, new ones are rejected");
 
         private final String sentence;
 

@@ -17,7 +17,7 @@ class VitalsTest {
     void whileItStartsItIsHealthyAndNotReady() {
         assertThat(vitals.health().good()).isTrue();
         assertThat(vitals.readiness())
-                .isEqualTo(Check.Verdict.bad("starting: files are read, nothing is answered yet"));
+                .isEqualTo(Check.Verdict.bad("starting: loading files, requests are not served yet"));
     }
 
     @Test
@@ -39,7 +39,7 @@ class VitalsTest {
 
         assertThat(vitals.health().good()).isTrue();
         assertThat(vitals.readiness())
-                .isEqualTo(Check.Verdict.bad("stopping: what was accepted is finished, nothing more is taken"));
+                .isEqualTo(Check.Verdict.bad("stopping: finishing accepted requests, new ones are rejected"));
     }
 
     private static Pulse pulse(String name, CompletableFuture<Boolean> answer) {

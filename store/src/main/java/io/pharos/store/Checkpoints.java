@@ -159,7 +159,7 @@ final class Checkpoints {
             isWhole = position == durable;
             return true;
         } catch (IOException failure) {
-            LOG.error("checkpoint not made; a crash now makes the next start longer", failure);
+            LOG.error("checkpoint failed, recovery after a crash will take longer", failure);
             return false;
         }
     }

@@ -20,7 +20,7 @@ final class DamagedMessages {
     void met(QueueKey queue, long offset, long physical) {
         if (places.size() < MOST && places.add(physical)) {
             LOG.error(
-                    "damaged message not given out topic=[{}] queue=[{}] offset=[{}] logOffset=[{}]",
+                    "corrupt message skipped topic=[{}] queue=[{}] offset=[{}] logOffset=[{}]",
                     queue.topic(),
                     queue.queueId(),
                     offset,

@@ -83,7 +83,7 @@ final class GroupCommit {
                 writeOnce(group);
                 if (failed) {
                     LOG.info(
-                            "log written again path=[{}]",
+                            "commit log writes resumed path=[{}]",
                             log.segments()[0].file().getParent());
                     writer.goOn();
                 }
@@ -91,7 +91,7 @@ final class GroupCommit {
             } catch (IOException failure) {
                 if (!failed) {
                     LOG.error(
-                            "log not written, tried again until it is path=[{}]",
+                            "commit log write failed, retrying path=[{}]",
                             log.segments()[0].file().getParent(),
                             failure);
                 }

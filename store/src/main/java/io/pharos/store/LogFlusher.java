@@ -86,7 +86,7 @@ final class LogFlusher {
         } catch (IOException failure) {
             if (!doubtful) {
                 LOG.error(
-                        "log not on the disk, written again until it is path=[{}] from=[{}]",
+                        "commit log flush failed, rewriting the unflushed data; check the disk path=[{}] from=[{}]",
                         settings.commitLog(),
                         flushed,
                         failure);
@@ -144,7 +144,7 @@ final class LogFlusher {
             writer.failed(new IOException("it has lost messages from offset " + lost + " on"));
             return;
         }
-        LOG.info("log on the disk again path=[{}]", settings.commitLog());
+        LOG.info("commit log flush recovered path=[{}]", settings.commitLog());
         writer.goOn();
     }
 

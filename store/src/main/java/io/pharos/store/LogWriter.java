@@ -284,7 +284,7 @@ final class LogWriter {
         } catch (IOException failure) {
             throw new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
-                    "the message was not stored: " + failure.getMessage() + "; see to the disk");
+                    "the message was not stored: " + failure.getMessage() + "; check the disk");
         }
     }
 
@@ -292,14 +292,14 @@ final class LogWriter {
         long limit = settings.busyAfter().toNanos();
         long held = busyNanos();
         if (held > limit) {
-            throw busy("an append has been under way for " + held / 1_000_000 + " ms");
+            throw busy("a commit log write has been blocked for " + held / 1_000_000 + " ms");
         }
         long waiting = waited ? clock.monotonicNanos() - oldestPendingNanos : 0;
         if (waiting > limit) {
-            throw busy("the disk has been taking " + waiting / 1_000_000 + " ms for what was sent before");
+            throw busy("the disk has been busy for " + waiting / 1_000_000 + " ms with earlier messages");
         }
         if (queues.inMemory() > MOST_ENTRIES_IN_MEMORY) {
-            throw busy("the disk does not take the consume queues, " + queues.inMemory() + " entries wait");
+            throw busy("consume queue writes are failing, " + queues.inMemory() + " entries wait");
         }
     }
 
@@ -314,11 +314,11 @@ final class LogWriter {
         long limit = settings.busyAfter().toNanos();
         try {
             if (!lock.tryLock(Math.max(0, limit - busyNanos()), TimeUnit.NANOSECONDS)) {
-                throw busy("those before it have had the log for " + limit / 1_000_000 + " ms");
+                throw busy("earlier sends have held the commit log lock for " + limit / 1_000_000 + " ms");
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw busy("its thread was told to stop");
+            throw busy("its thread was interrupted");
         }
     }
 
@@ -352,7 +352,8 @@ final class LogWriter {
 
     private static StoreRefused busy(String why) {
         return new StoreRefused(
-                StoreRefused.Reason.BUSY, "[PC_SYNCHRONIZED]broker busy: " + why + "; try again, or another broker");
+                StoreRefused.Reason.BUSY,
+                "[PC_SYNCHRONIZED]broker busy: " + why + "; retry, or send to another broker");
     }
 
     static StoreRefused closedNow() {
@@ -363,14 +364,15 @@ final class LogWriter {
         return new StoreRefused(
                 StoreRefused.Reason.UNAVAILABLE,
                 "the log in " + settings.commitLog() + " cannot be written: " + failure
-                        + "; see to the disk or make room on it, writing goes on by itself");
+                        + "; check the disk or free space on it, writes resume automatically");
     }
 
     /** Ends all writing: what happened to the disk is not known any more. */
     void failed(IOException failure) {
         broken = new StoreRefused(
                 StoreRefused.Reason.UNAVAILABLE,
-                "the log cannot be brought to the disk: " + failure + "; see to the disk and start the broker again");
+                "commit log flush failed: " + failure
+                        + "; sends are rejected. Check the disk, then restart the broker");
     }
 
     /**

@@ -209,11 +209,12 @@ public final class MessageStore implements AutoCloseable {
         }
         // First, because a checkpoint takes its time, and the writer would have to create the segment.
         indexing.every(
-                WRITE_PERIOD, new RepeatedWork("next segment not created; tried again until it is", log::growAhead));
+                WRITE_PERIOD,
+                new RepeatedWork("creating the next commit log segment failed, retrying", log::growAhead));
         indexing.every(
                 WRITE_PERIOD,
                 new RepeatedWork(
-                        "queues not written; their entries stay in memory and are tried again", checkpoints::write));
+                        "consume queue write failed, retrying; the entries stay in memory", checkpoints::write));
         indexing.every(WRITE_PERIOD, opened.keys()::work);
         indexing.every(WRITE_PERIOD, () -> retention.step(checkpoints));
         indexing.every(LOOK_PERIOD, retention::look);
@@ -561,7 +562,7 @@ public final class MessageStore implements AutoCloseable {
                 clean = true;
             }
         } catch (IOException failure) {
-            LOG.error("store not closed cleanly; the next start looks for what is missing", failure);
+            LOG.error("store not closed cleanly; recovery runs at the next startup", failure);
             // Whatever failed, messages get to the disk if it takes them.
             checkpoints.make();
         } catch (InterruptedException stop) {
@@ -583,7 +584,7 @@ public final class MessageStore implements AutoCloseable {
                 log) {
             queues.close();
         } catch (IOException failure) {
-            LOG.warn("files of the store not closed folder=[{}]", settings.root(), failure);
+            LOG.warn("closing the store files failed folder=[{}]", settings.root(), failure);
         }
     }
 }

@@ -172,14 +172,14 @@ final class QueueReader {
     private static IOException lost(ConsumeQueue queue, long offset) {
         if (!queue.isDamaged()) {
             LOG.error(
-                    "the disk has lost entries of a queue, where its consumers wait now; the next start builds it again, for"
-                            + " which it reads the whole log queue=[{}] offset=[{}]",
+                    "consume queue entries are corrupt and block its consumers; restart the broker to"
+                            + " rebuild the queue from the whole commit log queue=[{}] offset=[{}]",
                     queue.name(),
                     offset);
         }
         queue.damage();
         return new IOException("the disk has lost the entry at offset " + offset + " of queue " + queue.name()
-                + "; the next start of the broker builds the queue again, for which it reads the whole log");
+                + "; restart the broker to rebuild the queue from the whole commit log");
     }
 
     /** Adds the record of an entry when it is the one that the entry means, and whole as far as the disk was asked for it. */

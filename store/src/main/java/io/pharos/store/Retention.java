@@ -124,7 +124,7 @@ final class Retention {
                         Files.delete(file);
                     } catch (IOException failure) {
                         LOG.error(
-                                "deleted file still takes space, tried again at the next start file=[{}]",
+                                "space of a deleted file was not freed, retrying at the next startup file=[{}]",
                                 file,
                                 failure);
                     }
@@ -197,7 +197,7 @@ final class Retention {
         } catch (IOException failure) {
             if (percent >= 0) {
                 LOG.warn(
-                        "disk space not known, nothing is refused or deleted for it path=[{}]",
+                        "reading disk usage failed, disk usage limits are not enforced path=[{}]",
                         store.commitLog(),
                         failure);
             }
@@ -209,17 +209,17 @@ final class Retention {
         if (full) {
             writer.refuse(new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
-                    "the disk of " + store.root() + " is " + percent + " % full and nothing is stored above "
-                            + settings.fullPercent() + " %; make room on it, or keep messages for a shorter time; at "
-                            + settings.forcePercent() + " % storing goes on by itself"));
+                    "the disk of " + store.root() + " is " + percent + " % full and sends are rejected above "
+                            + settings.fullPercent() + " %; free disk space or lower fileReservedTime; at "
+                            + settings.forcePercent() + " % sends resume automatically"));
         } else {
             writer.refuse(null);
         }
         if (full != was) {
             LOG.warn(
                     full
-                            ? "disk full, nothing more is stored path=[{}] percent=[{}]"
-                            : "disk has room again path=[{}] percent=[{}]",
+                            ? "disk full, sends are rejected path=[{}] percent=[{}]"
+                            : "disk space recovered, sends are accepted again path=[{}] percent=[{}]",
                     store.root(),
                     percent);
         }
@@ -239,7 +239,7 @@ final class Retention {
         } catch (IOException failure) {
             // No other goes before it: the log's folder would have a gap.
             if (!failing) {
-                LOG.error("old messages not deleted, tried again until they are", failure);
+                LOG.error("deleting expired messages failed, retrying", failure);
             }
             failing = true;
         }
@@ -249,7 +249,8 @@ final class Retention {
                 queues.dropBefore(followers.next(), log.start());
             }
         } catch (IOException failure) {
-            LOG.error("a queue keeps entries of messages that are gone, until more of them go", failure);
+            LOG.error(
+                    "deleting expired consume queue entries failed, retrying with the next segment deletion", failure);
         }
     }
 
@@ -277,7 +278,7 @@ final class Retention {
         try {
             keys.takeBefore(log.start(), this::deleted, remains);
         } catch (IOException failure) {
-            LOG.error("the key index keeps a file of messages that are gone, until more of them go", failure);
+            LOG.error("deleting an expired key index file failed, retrying with the next segment deletion", failure);
         }
     }
 
@@ -292,8 +293,9 @@ final class Retention {
         boolean due = requested
                 || percent > settings.cleanPercent()
                 || settings.deleteHours().contains(hour());
-        String why =
-                expired && due ? "its time has passed" : isForced(segments) ? "the disk is " + percent + " % full" : "";
+        String why = expired && due
+                ? "retention time expired"
+                : isForced(segments) ? "the disk is " + percent + " % full" : "";
         if (why.isEmpty()) {
             requested &= expired;
             return null;
@@ -314,8 +316,9 @@ final class Retention {
         boolean isVouchedFor = checkpoints.isBehind(segment.end());
         if (!isVouchedFor && !full && !held) {
             LOG.warn(
-                    "old messages stay until a checkpoint is behind them, or the disk is full; when errors of a queue are"
-                            + " logged, a restart builds it again file=[{}]",
+                    "expired messages are kept until a checkpoint covers them or the disk is full; if"
+                            + " consume queue errors are logged, restart the broker to rebuild the queue"
+                            + " file=[{}]",
                     segment.file());
         }
         held = !isVouchedFor;

@@ -27,7 +27,8 @@ public record RetentionSettings(
     public RetentionSettings {
         deleteHours = Set.copyOf(deleteHours);
         if (keep.isNegative() || keep.isZero()) {
-            throw new IllegalArgumentException("messages cannot be kept for " + keep + "; it must be some time");
+            throw new IllegalArgumentException(
+                    "messages cannot be kept for " + keep + "; the retention time must be positive");
         }
         for (int hour : deleteHours) {
             if (hour < 0 || hour >= HOURS) {
@@ -49,8 +50,8 @@ public record RetentionSettings(
         Set<Integer> hours = new TreeSet<>();
         for (String hour : text.split(";", -1)) {
             if (!hour.strip().matches("[01]?[0-9]|2[0-3]")) {
-                throw new IllegalArgumentException(
-                        "[" + hour + "] is no hour; write hours from 00 to 23 with ; between them, e.g. 04 or 04;16");
+                throw new IllegalArgumentException("[" + hour
+                        + "] is not an hour; write hours from 00 to 23 with ; between them, e.g. 04 or 04;16");
             }
             hours.add(Integer.parseInt(hour.strip()));
         }

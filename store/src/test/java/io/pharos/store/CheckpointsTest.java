@@ -98,7 +98,7 @@ class CheckpointsTest {
             file.truncate(file.size() / 2);
         }
         try (MessageStore store = StoreRig.open(StoreRig.settings(killed))) {
-            assertThat(store.report()).singleElement(STRING).contains("are built again from the log");
+            assertThat(store.report()).singleElement(STRING).contains("are rebuilt from the commit log");
             assertThat(StoreRig.bodies(store, "T", 0))
                     .containsExactlyElementsOf(IntStream.range(0, messages)
                             .mapToObj(Integer::toString)

@@ -144,7 +144,7 @@ class DamagedFolderTest {
         int number = MESSAGES - 100;
         long at = sent.get(number).physicalOffset(0);
         overwrite(segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + place, new byte[] {0x55, 0x55, 0x55, 0x55});
-        assertThat(check(number)).anySatisfy(line -> assertThat(line).contains("damaged from offset " + at));
+        assertThat(check(number)).anySatisfy(line -> assertThat(line).contains("corrupt from offset " + at));
     }
 
     @ParameterizedTest
@@ -342,7 +342,8 @@ class DamagedFolderTest {
         try (MessageStore store = StoreRig.open(settings)) {
             check(store, last);
             assertThat(store.report())
-                    .containsExactly("the log ended with an unfinished record at offset " + at + ", which is cut off");
+                    .containsExactly(
+                            "the log ended with an unfinished record at offset " + at + ", which is truncated");
         }
     }
 
@@ -436,7 +437,7 @@ class DamagedFolderTest {
                 .singleElement()
                 .asString()
                 .contains("1 consume queues")
-                .contains("built again from the log");
+                .contains("rebuilt from the commit log");
         opened.keys().close();
         opened.queues().close();
         opened.log().close();
@@ -454,7 +455,7 @@ class DamagedFolderTest {
             assertThatThrownBy(() -> StoreRig.all(store, Deed.TOPIC, 2))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(queue.resolve(Segment.name(0)).toString())
-                    .hasMessageContaining("delete the file's folder");
+                    .hasMessageContaining("delete the file's directory");
             disk.replace();
         }
         Loss.delete(queue);
@@ -481,7 +482,7 @@ class DamagedFolderTest {
             disk.setBad(0);
             assertThatThrownBy(() -> StoreRig.all(store, "T", 0))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("the next start builds the queue again");
+                    .hasMessageContaining("restart the broker to rebuild the queue");
         }
         disk.replace();
         try (MessageStore store = StoreRig.open(worn)) {

@@ -85,7 +85,7 @@ class FullDiskTest {
                 disk.setFull(true);
                 StoreRefused refused = fill(store);
                 assertThat(refused.reason()).isEqualTo(StoreRefused.Reason.UNAVAILABLE);
-                assertThat(refused).hasMessageContaining("No space left").hasMessageContaining("goes on by itself");
+                assertThat(refused).hasMessageContaining("No space left").hasMessageContaining("resume automatically");
                 ledger.checkPromises(store);
                 disk.setFull(false);
                 goOnAndCheck(store);
@@ -149,7 +149,7 @@ class FullDiskTest {
     private void failToSync(FaultyDisk disk, MessageStore store) throws InterruptedException {
         store(store);
         disk.setFailing(true);
-        assertThat(fill(store)).hasMessageContaining("Input/output error").hasMessageContaining("goes on by itself");
+        assertThat(fill(store)).hasMessageContaining("Input/output error").hasMessageContaining("resume automatically");
         await().untilAsserted(() -> assertThat(store.refusal())
                 .hasValueSatisfying(why -> assertThat(why).hasMessageContaining("Input/output error")));
     }
@@ -190,10 +190,10 @@ class FullDiskTest {
             disk.setFailing(false);
             await().untilAsserted(() -> assertThatThrownBy(() -> store(store))
                     .hasMessageContaining("lost messages from offset 0")
-                    .hasMessageContaining("start the broker again"));
+                    .hasMessageContaining("restart the broker"));
         }
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("damaged from offset 0"));
+            assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("corrupt from offset 0"));
             assertThat(store.append(Deed.message(number), true).get().durable()).isTrue();
         }
     }

@@ -140,7 +140,7 @@ class MessageStoreTest {
         }
         loseAllButTheLog();
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThat(store.report()).noneMatch(line -> line.contains("damaged"));
+            assertThat(store.report()).noneMatch(line -> line.contains("corrupt"));
             assertThat(StoreRig.all(store, "T", 0))
                     .allMatch(MessageRecord::bodyIsIntact)
                     .allMatch(record -> record.storeHost().equals(storeHost))

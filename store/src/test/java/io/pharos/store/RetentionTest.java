@@ -538,7 +538,7 @@ class RetentionTest {
     void hoursAreReadAsTheOriginalWritesThem() {
         assertThat(RetentionSettings.hours("04")).containsExactly(4);
         assertThat(RetentionSettings.hours("04; 16;0")).containsExactly(0, 4, 16);
-        assertThatThrownBy(() -> RetentionSettings.hours("24")).hasMessageContaining("[24] is no hour");
-        assertThatThrownBy(() -> RetentionSettings.hours("")).hasMessageContaining("[] is no hour");
+        assertThatThrownBy(() -> RetentionSettings.hours("24")).hasMessageContaining("[24] is not an hour");
+        assertThatThrownBy(() -> RetentionSettings.hours("")).hasMessageContaining("[] is not an hour");
     }
 }

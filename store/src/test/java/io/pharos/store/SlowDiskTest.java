@@ -37,7 +37,7 @@ class SlowDiskTest {
                         StoreRefused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(StoreRefused.Reason.BUSY))
                 .hasMessageContaining(why)
-                .hasMessageContaining("try again, or another broker");
+                .hasMessageContaining("retry, or send to another broker");
     }
 
     private static void assertGoesOn(MessageStore store) {
@@ -59,7 +59,7 @@ class SlowDiskTest {
             });
             await().until(() -> store.appendingMillis() > 0);
             assertBusy(store, "for " + settings.busyAfter().toMillis());
-            assertBusy(store, "an append has been under way for");
+            assertBusy(store, "a commit log write has been blocked for");
             assertThat(stuck).isNotDone();
             disk.goOn();
             stuck.get(60, TimeUnit.SECONDS);
@@ -78,7 +78,7 @@ class SlowDiskTest {
             disk.hang();
             CompletableFuture<Appended> waiting = store.append(Deed.message(1), true);
             clock.advance(settings.busyAfter().plusMillis(1));
-            assertBusy(store, "the disk has been taking 1001 ms");
+            assertBusy(store, "the disk has been busy for 1001 ms");
             assertThat(waiting).isNotDone();
             assertThat(store.readableTo()).isLessThan(store.logEnd());
             clock.advance(settings.syncTimeout());

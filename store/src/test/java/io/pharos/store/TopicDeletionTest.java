@@ -187,7 +187,7 @@ class TopicDeletionTest {
         }
         Files.delete(folder.resolve("consumequeue/other/0/00000000000000000000"));
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("damaged from offset"));
+            assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("corrupt from offset"));
             assertThat(StoreRig.bodies(store, "other", 0)).containsExactly("x");
             assertThat(store.topics()).containsExactly("other");
         }

@@ -92,8 +92,8 @@ public final class ClientCalls implements ClientEvents {
     public void differs(String group, Member member, Member before) {
         if (noise.allows()) {
             LOG.warn(
-                    "subscriptions differ group=[{}] difference=[{}]: each gets its own; of a queue it is given, a member "
-                            + "passes over what it does not want",
+                    "subscriptions differ group=[{}] difference=[{}]: each gets its own; of a queue"
+                            + " it is given, a member skips the messages that it does not subscribe to",
                     Quoted.bounded(group),
                     member.differenceFrom(before));
         }

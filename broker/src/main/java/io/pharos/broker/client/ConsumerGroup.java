@@ -113,9 +113,8 @@ public final class ConsumerGroup {
         }
         List<String> sentences = new ArrayList<>();
         if (passedOver() > 0) {
-            sentences.add(
-                    passedOver() + " messages were passed over by the owner of their queue though other members want"
-                            + " them; all members of a group must subscribe alike");
+            sentences.add(passedOver() + " messages were skipped by the owner of their queue though other members want"
+                    + " them; all members of a group must subscribe alike");
         }
         Member first = null;
         for (Member member : members.values()) {

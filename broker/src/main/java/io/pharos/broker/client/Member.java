@@ -166,7 +166,7 @@ public final class Member {
                 .map(topic -> "topic[" + Quoted.bounded(topic) + "] as " + expression(topic) + " against "
                         + other.expression(topic))
                 .collect(Collectors.joining(", "));
-        return "client[" + Quoted.bounded(clientId) + "] subscribes otherwise than client["
+        return "client[" + Quoted.bounded(clientId) + "] subscribes differently from client["
                 + Quoted.bounded(other.clientId) + "]: " + named
                 + (topics.size() > MOST_TOPICS ? " and " + (topics.size() - MOST_TOPICS) + " more topics" : "");
     }

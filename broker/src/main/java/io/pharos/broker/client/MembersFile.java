@@ -94,7 +94,9 @@ public final class MembersFile {
             leftOut += line.length == 0 ? 1 : 0;
         }
         if (leftOut > 0 && !isAnyLeftOut) {
-            LOG.warn("members that the next start will not know: they say too much members=[{}]", leftOut);
+            LOG.warn(
+                    "consumers not persisted for the next startup: their subscriptions are too large members=[{}]",
+                    leftOut);
         }
         isAnyLeftOut = leftOut > 0;
         try {
@@ -102,7 +104,10 @@ public final class MembersFile {
             noted = members;
             notedNanos = clock.monotonicNanos();
         } catch (IOException failure) {
-            LOG.warn("members not noted for the next start file=[{}] reason=[{}]", file.path(), failure.toString());
+            LOG.warn(
+                    "persisting consumers for the next startup failed file=[{}] reason=[{}]",
+                    file.path(),
+                    failure.toString());
         }
     }
 
@@ -127,7 +132,10 @@ public final class MembersFile {
             Optional<byte[]> content = file.load().content();
             return content.isPresent() ? read(new String(content.get(), UTF_8).split("\n", -1)) : List.of();
         } catch (IOException | RequestFailed | NumberFormatException unreadable) {
-            LOG.warn("members of before the stop not known file=[{}] reason=[{}]", file.path(), unreadable.toString());
+            LOG.warn(
+                    "restoring the consumers of the previous run failed file=[{}] reason=[{}]",
+                    file.path(),
+                    unreadable.toString());
             return List.of();
         }
     }

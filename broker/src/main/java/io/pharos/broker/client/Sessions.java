@@ -64,7 +64,7 @@ final class Sessions {
         if (on(connectionId).size() >= MOST_PER_CONNECTION) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    "a connection may speak for " + MOST_PER_CONNECTION + " clients; use more connections");
+                    "a connection may register at most " + MOST_PER_CONNECTION + " clients; use more connections");
         }
     }
 

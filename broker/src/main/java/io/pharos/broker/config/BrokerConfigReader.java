@@ -220,7 +220,7 @@ public final class BrokerConfigReader {
         } catch (UnknownHostException unknown) {
             LOG.debug("host not found name=[{}]", host, unknown);
         }
-        settings.problem(key + "=" + Quoted.bounded(host) + " is no address, nor a name that this machine can look up");
+        settings.problem(key + "=" + Quoted.bounded(host) + " is not an address or a name that this host can resolve");
         return InetAddress.getLoopbackAddress();
     }
 
@@ -232,8 +232,8 @@ public final class BrokerConfigReader {
         long stuckAfter = config.get(BrokerKeys.STUCK_QUEUE_SECONDS);
         if (stuckAfter > 0 && stuckAfter < SHORTEST_STUCK_SECONDS) {
             problems.add("stuckQueueSeconds=" + stuckAfter
-                    + " would report queues without news as stuck, whose pulls are"
-                    + " held for up to 20 s; it must be at least " + SHORTEST_STUCK_SECONDS + ", or 0 for never");
+                    + " would report idle queues as stuck, because long polls last up to 20 s; it must be at least "
+                    + SHORTEST_STUCK_SECONDS + ", or 0 for never");
         }
         checkMeaning(
                 BrokerKeys.MESSAGE_DELAY_LEVEL,
@@ -243,8 +243,9 @@ public final class BrokerConfigReader {
         checkMeaning(BrokerKeys.MAX_INDEX_NUM, () -> BrokerConfig.keyIndex(config), problems);
         String log = config.get(BrokerKeys.STORE_PATH_COMMIT_LOG);
         if (log.contains(SEVERAL_FOLDERS)) {
-            problems.add(BrokerKeys.STORE_PATH_COMMIT_LOG + "=" + log
-                    + " are several folders; messages are kept in one only, and those elsewhere would not be found");
+            problems.add(
+                    BrokerKeys.STORE_PATH_COMMIT_LOG + "=" + log
+                            + " are several directories; messages are kept in one only, and those elsewhere would not be found");
         }
         return problems;
     }
@@ -278,8 +279,8 @@ public final class BrokerConfigReader {
         long lostAfter = config.get(BrokerKeys.CONSUMER_LOST_AFTER_MILLIS);
         if (lostAfter > 0 && probeAfter > 0 && lostAfter - probeAfter < SHORTEST_ANSWER_MILLIS) {
             problems.add("consumerLostAfterMillis=" + lostAfter + " leaves less than " + SHORTEST_ANSWER_MILLIS
-                    + " ms for an answer; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
-                    + " with probeAfterMillis=" + probeAfter + ", or 0 to believe nobody gone");
+                    + " ms for a probe response; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
+                    + " with probeAfterMillis=" + probeAfter + ", or 0 to never remove unresponsive consumers");
         }
     }
 }

@@ -25,12 +25,14 @@ final class OriginalKeys {
             new Group(Kind.REFUSED, "there are no light queues, and their messages would not be found", """
                     enableLmq=false enableMultiDispatch=false"""),
             new Group(
-                    Kind.REFUSED, "messages are kept in one folder only, and those elsewhere would not be found", """
+                    Kind.REFUSED,
+                    "messages are kept in one directory only, and those elsewhere would not be found",
+                    """
                     messageStorePlugIn= readOnlyCommitLogStorePaths="""),
             new Group(
                     Kind.REFUSED,
-                    "users and rights of the original are not known here; use clientAllow, clientSigned, operatorAllow,"
-                            + " operatorSigned and credentialsFile",
+                    "Apache RocketMQ's users and ACLs are not supported; use clientAllow,"
+                            + " clientSigned, operatorAllow, operatorSigned and credentialsFile",
                     """
                     aclEnable=false authenticationEnabled=false authorizationEnabled=false"""),
             new Group(
@@ -38,10 +40,10 @@ final class OriginalKeys {
                     "name its servers in namesrvAddr, or one name of all of them with fetchNameSrvAddrByDnsLookup",
                     """
                     fetchNamesrvAddrByAddressServer=false"""),
-            new Group(Kind.SECRET, "Users and rights of the original are not known here.", """
+            new Group(Kind.SECRET, "Apache RocketMQ's users and ACLs are not supported.", """
                     initAuthenticationUser= innerClientAuthenticationCredentials= objectStoreAccessKey=
                     objectStoreSecretKey="""),
-            new Group(Kind.UNUSED, "Users and rights of the original are not known here.", """
+            new Group(Kind.UNUSED, "Apache RocketMQ's users and ACLs are not supported.", """
                     authConfigPath= authenticationMetadataProvider= authenticationProvider= authenticationStrategy=
                     authenticationWhitelist= authorizationMetadataProvider= authorizationProvider= authorizationStrategy=
                     authorizationWhitelist= migrateAuthFromV1Enabled=false userCacheExpiredSecond=600
@@ -49,7 +51,7 @@ final class OriginalKeys {
                     aclCacheRefreshSecond=60 statefulAuthenticationCacheExpiredSecond=60
                     statefulAuthenticationCacheMaxNum=10000 statefulAuthorizationCacheExpiredSecond=60
                     statefulAuthorizationCacheMaxNum=10000 configName= clusterName="""),
-            new Group(Kind.UNUSED, "Threads and queues have bounds of this server's own.", """
+            new Group(Kind.UNUSED, "Pharos sizes its thread pools and queues itself.", """
                     ackMessageThreadPoolNums=16 ackThreadPoolQueueCapacity=100000 adminBrokerThreadPoolNums=16
                     adminBrokerThreadPoolQueueCapacity=10000 clientManageThreadPoolNums=32
                     clientManagerThreadPoolQueueCapacity=1000000 consumerManageThreadPoolNums=32
@@ -79,7 +81,7 @@ final class OriginalKeys {
                     syncControllerMetadataPeriod=10000 syncBrokerMemberGroupPeriod=1000 storePathEpochFile=
                     storePathBrokerIdentity= storePathDLedgerCommitLog= dLegerGroup= dLegerPeers= dLegerSelfId=
                     preferredLeaderId= maxChecksumRange=1073741824 forwardTimeout=3000"""),
-            new Group(Kind.UNUSED, "Each name server is told at once of what it lacks.", """
+            new Group(Kind.UNUSED, "Changes are registered with each name server immediately.", """
                     forceRegister=true compressedRegister=false
                     enableSplitRegistration=false splitRegistrationSize=800 updateNameServerAddrPeriod=120000
                     fetchNamesrvAddrInterval=10000 brokerHeartbeatInterval=1000
@@ -100,7 +102,7 @@ final class OriginalKeys {
                     timerReputServiceQueueCapacity=10000 timerColdDataCheckIntervalMs=60000
                     mappedFileSizeTimerLog=104857600 appendTopicForTimerDeleteKey=false disappearTimeAfterStart=-1
                     allowRecallWhenBrokerNotWriteable=true maxDelayTime=40"""),
-            new Group(Kind.UNUSED, "Delayed messages are given out by a way of this server's own.", """
+            new Group(Kind.UNUSED, "Pharos has its own delivery of delayed messages.", """
                     enableScheduleAsyncDeliver=false scheduleAsyncDeliverMaxPendingLimit=2000
                     scheduleAsyncDeliverMaxResendNum2Blocked=3 enableScheduleMessageStats=true
                     flushDelayOffsetInterval=10000 delayOffsetUpdateVersionStep=200"""),
@@ -148,14 +150,14 @@ final class OriginalKeys {
                     enableMessageStoreMetrics=true enablePopMetrics=true enableConnectionMetrics=true
                     enableTransactionMetrics=true enableStatsMetrics=true enableRequestMetrics=true
                     enableLagAndDlqMetrics=true"""),
-            new Group(Kind.UNUSED, "What is counted has bounds of this server's own.", """
+            new Group(Kind.UNUSED, "Pharos limits its statistics itself.", """
                     accountStatsEnable=true accountStatsPrintZeroValues=true maxStatsIdleTimeInMinutes=-1
                     enableDetailStat=true autoDeleteUnusedStats=true estimateAccumulation=true commercialBaseCount=1
                     commercialSizePerMsg=4096 commercialEnable=true commercialBigCount=1 commercialTimerCount=1
                     commercialTransCount=1 diskFallRecorded=true highSpeedMode=false"""),
             new Group(Kind.UNUSED, "Logs and their levels are set by PHAROS_LOG_DIR and PHAROS_LOG_LEVEL.", """
                     isolateLogEnable=false printChannelGroups=false printChannelGroupsMinNum=5 debugLockEnable=false"""),
-            new Group(Kind.UNUSED, "This server does so always, or needs no such choice.", """
+            new Group(Kind.UNUSED, "Pharos always does this, or does not need the setting.", """
                     notifyConsumerIdsChangedEnable=true realTimeNotifyConsumerChange=true transferMsgByHeap=true
                     useServerSideResetOffset=true validateSystemTopicWhenUpdateTopic=true
                     clearRetryTopicWhenDeleteTopic=true enableCreateSysGroup=true enableRegisterProducer=true
@@ -166,14 +168,14 @@ final class OriginalKeys {
                     broadcastOffsetExpireSecond=120 broadcastOffsetExpireMaxSecond=300 maxTopicLength=127
                     autoMessageVersionOnTopicLen=true recoverConcurrently=false isBrokerContainer=false
                     isInBrokerContainer=false inBrokerContainer=false defaultQueryMaxNum=32"""),
-            new Group(Kind.UNUSED, "Consumers that are far behind hold nobody up and are not cut off.", """
+            new Group(Kind.UNUSED, "Lagging consumers do not slow down others and are not disabled.", """
                     disableConsumeIfConsumerReadSlowly=false consumerFallbehindThreshold=17179869184
                     rejectPullConsumerEnable=false coldCtrStrategyEnable=false usePIDColdCtrStrategy=true
                     cgColdReadThreshold=3145728 globalColdReadThreshold=104857600 coldDataFlowControlEnable=false
                     coldDataScanEnable=false sampleCountThreshold=5000 sampleSteps=32 accessMessageInMemoryHotRatio=26
                     maxFilterMessageSize=16000 pullBatchMaxMessageCount=160 maxConsumeQueueScan=20000
                     travelCqFileNumWhenGetMessage=1"""),
-            new Group(Kind.UNUSED, "The store writes, recovers and deletes by ways of its own.", """
+            new Group(Kind.UNUSED, "The Pharos store has its own write, recovery and deletion mechanisms.", """
                     transientStorePoolEnable=false transientStorePoolSize=5 fastFailIfNoBufferInStorePool=false
                     writeWithoutMmap=false warmMapedFileEnable=false commitCommitLogLeastPages=4
                     commitCommitLogThoroughInterval=200 commitIntervalCommitLog=200 flushCommitLogTimed=true

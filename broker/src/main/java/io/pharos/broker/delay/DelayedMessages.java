@@ -112,7 +112,7 @@ public final class DelayedMessages implements ArrivalListener {
         for (DelayLevel level : queues) {
             long end = level.end();
             if (level.offset() > end) {
-                LOG.warn("delay offset put back level=[{}] offset=[{}] end=[{}]", level.number, level.offset(), end);
+                LOG.warn("delay offset moved back level=[{}] offset=[{}] end=[{}]", level.number, level.offset(), end);
                 level.resetTo(end);
                 boolean unused = write(Map.of(level.number, end));
             }
@@ -185,7 +185,7 @@ public final class DelayedMessages implements ArrivalListener {
             return true;
         } catch (IOException failure) {
             if (noise.allows()) {
-                LOG.error("delay offsets not stored; a crash now delivers messages once more", failure);
+                LOG.error("storing delay offsets failed; messages would be redelivered after a crash", failure);
             }
             return false;
         }
@@ -278,7 +278,7 @@ public final class DelayedMessages implements ArrivalListener {
                 LOG.warn(
                         "delayed message not delivered offset=[{}] reason=[{}]",
                         record.physicalOffset(),
-                        message == null ? "it does not say where it belongs" : "its topic was deleted");
+                        message == null ? "it has no valid target topic and queue" : "its topic was deleted");
             }
             return false;
         }

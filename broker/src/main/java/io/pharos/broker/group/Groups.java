@@ -79,7 +79,7 @@ public final class Groups {
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota)
             throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
-        Optional<byte[]> content = file.load("to begin without groups");
+        Optional<byte[]> content = file.load("to start without groups");
         Groups groups = new Groups(file, autoCreate, clock, quota);
         if (content.isPresent()) {
             groups.state.load(GroupTable.decode(ByteBuffer.wrap(content.get())));

@@ -97,7 +97,7 @@ public final class GroupHandlers {
         if (groups.isSystem(group)) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
-                    "group [" + Quoted.bounded(group) + "] is one of the broker's own, which stay");
+                    "group [" + Quoted.bounded(group) + "] is a system group and cannot be deleted");
         }
         GroupConfig before = request.cleanOffset() ? deletions.group(group) : groups.delete(group);
         if (before != null) {
@@ -154,7 +154,7 @@ public final class GroupHandlers {
         }
         if (wanted != null && groups.setReadable(group, request.topic(), wanted)) {
             Audit.changed(
-                    "group's reading changed",
+                    "group's read permission changed",
                     group + " of topic " + request.topic(),
                     Who.of(exchange),
                     wanted ? "forbidden" : "allowed",

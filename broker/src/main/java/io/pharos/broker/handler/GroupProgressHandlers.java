@@ -154,7 +154,7 @@ public final class GroupProgressHandlers {
         }
         return new Reply(
                 ResponseCode.SUCCESS,
-                copied + " offsets copied, topics looked at: " + topics.size(),
+                copied + " offsets copied, topics checked: " + topics.size(),
                 ExtFields.EMPTY,
                 Command.NO_BODY);
     }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Unsupported {
     private static final String ACCESS =
-            "who may do what is ruled by operatorAllow, operatorSigned and credentialsFile in the broker's configuration file";
+            "access is controlled by operatorAllow, operatorSigned and credentialsFile in the"
+                    + " broker's configuration file";
 
     private Unsupported() {}
 
@@ -34,9 +35,9 @@ public final class Unsupported {
         return switch (code) {
             case 50, 51, 52, 53, 54 -> "there is no plain_acl.yml here; " + ACCESS;
             case 3001, 3002, 3003, 3004, 3005, 3006, 3007, 3008, 3009, 3010 ->
-                "there are no users and no lists of rights here; " + ACCESS;
+                "users and ACLs are not supported; " + ACCESS;
             case 354, 355 -> "there is no RocksDB here; consume queues and tables are plain files";
-            case 902, 903 -> "this is no container of brokers; start and stop each as a process of its own";
+            case 902, 903 -> "broker containers are not supported; start and stop each as a process of its own";
             case 906, 908 -> "a slave never acts as the master here; use enableControllerMode=true for failover";
             case 1007 -> "epochs are not listed; 'pharos cluster' shows the master epoch";
             case 1008 -> "roles come from a Pharos controller only; see enableControllerInNamesrv";

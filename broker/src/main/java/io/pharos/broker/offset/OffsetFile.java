@@ -67,7 +67,7 @@ final class OffsetFile {
      *     might begin anew with all messages or leave all out
      */
     ConsumerOffsets load() throws IOException {
-        Optional<byte[]> content = table.load("to let all groups start anew");
+        Optional<byte[]> content = table.load("to start without consumer offsets");
         if (content.isEmpty()) {
             return new ConsumerOffsets(DataVersion.NONE, new TreeMap<>(), new TreeMap<>());
         }
@@ -117,7 +117,7 @@ final class OffsetFile {
 
     private void noted(boolean taken, String why) {
         if (!taken && !isJournalShut) {
-            LOG.warn("offset journal takes nothing more for now file=[{}] reason=[{}]", journal.path(), why);
+            LOG.warn("offset journal write failed, appends are suspended file=[{}] reason=[{}]", journal.path(), why);
         }
         isJournalShut = !taken;
     }

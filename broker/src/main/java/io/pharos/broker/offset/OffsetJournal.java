@@ -97,7 +97,7 @@ final class OffsetJournal {
         try {
             return ConsumerOffsets.decode(body);
         } catch (RequestFailed foreign) {
-            throw new IllegalStateException("a line whose checksum is right is no table of offsets", foreign);
+            throw new IllegalStateException("a line with a valid checksum is not an offset table", foreign);
         }
     }
 

@@ -128,7 +128,7 @@ public final class Offsets {
             SortedMap<Integer, Long> possible = new TreeMap<>(entry.getValue());
             possible.entrySet().removeIf(queue -> queue.getKey() < 0 || queue.getValue() < 0);
             if (key == null || possible.size() < entry.getValue().size()) {
-                LOG.warn("impossible offsets left out name=[{}]", Quoted.bounded(entry.getKey()));
+                LOG.warn("invalid offsets skipped name=[{}]", Quoted.bounded(entry.getKey()));
             }
             if (key != null && !possible.isEmpty()) {
                 taking.take(table.enter(key), possible);
@@ -151,7 +151,8 @@ public final class Offsets {
             progress.settle(queueId, end).ifPresent(offset -> {
                 changed(key);
                 LOG.warn(
-                        "offset of lost messages put back group=[{}] topic=[{}] queue=[{}] offset=[{}] end=[{}]",
+                        "consumer offset moved back because messages were lost group=[{}] topic=[{}]"
+                                + " queue=[{}] offset=[{}] end=[{}]",
                         Quoted.bounded(key.group()),
                         Quoted.bounded(key.topic()),
                         queueId,
@@ -236,7 +237,8 @@ public final class Offsets {
                     && table.enter(key).beginAnew(queueId, bounds.minOffset(topic, queueId), offset)) {
                 changed(key);
                 LOG.info(
-                        "consumer of a deleted topic begins anew group=[{}] topic=[{}] queue=[{}] offset=[{}]",
+                        "consumer of a deleted topic restarts from the beginning group=[{}] topic=[{}]"
+                                + " queue=[{}] offset=[{}]",
                         Quoted.bounded(group),
                         Quoted.bounded(topic),
                         queueId,
@@ -251,7 +253,8 @@ public final class Offsets {
                 && progress.putBack(queueId, offset)) {
             changed(key);
             LOG.warn(
-                    "consumer of lost messages put back group=[{}] topic=[{}] queue=[{}] offset=[{}] to=[{}]",
+                    "consumer moved back because messages were lost group=[{}] topic=[{}] queue=[{}]"
+                            + " offset=[{}] to=[{}]",
                     Quoted.bounded(group),
                     Quoted.bounded(topic),
                     queueId,

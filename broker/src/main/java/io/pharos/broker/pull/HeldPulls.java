@@ -62,8 +62,8 @@ final class HeldPulls {
             // An empty response would make the consumer ask again at once, and for ever.
             throw new RequestFailed(
                     ResponseCode.SYSTEM_BUSY,
-                    "too many pulls wait here, " + size.get()
-                            + " of all consumers: no place for one more of this connection");
+                    "too many long polls on this broker, " + size.get()
+                            + " of all consumers: no capacity for another one on this connection");
         }
         Held pull = new Held(request, connection, tags, offset, deadlineNanos);
         pull.register();

@@ -147,7 +147,8 @@ final class NameServerLink {
         timer = around.scheduler()
                 .schedule(
                         bound,
-                        () -> left(new TimeoutException("no answer to the leave within " + bound.toMillis() + " ms")));
+                        () -> left(new TimeoutException(
+                                "no response to the unregistration within " + bound.toMillis() + " ms")));
         if (connection == null) {
             if (!connecting) {
                 connect();
@@ -167,7 +168,7 @@ final class NameServerLink {
         // A name server of names may give another part of a long list each time.
         movedSeen++;
         if (movedSeen > 1) {
-            drop("its name no longer means " + over.host());
+            drop("its name no longer resolves to " + over.host());
         }
     }
 
@@ -217,9 +218,9 @@ final class NameServerLink {
             next = around.announcer().of(copy.takeDue());
         } catch (RuntimeException failure) {
             if (around.noise().allows()) {
-                LOG.error("registration not made address=[{}]", address, failure);
+                LOG.error("building the registration failed address=[{}]", address, failure);
             }
-            hold("it could not be made: " + reasonOf(failure));
+            hold("it could not be built: " + reasonOf(failure));
             return;
         }
         registering = true;
@@ -359,7 +360,7 @@ final class NameServerLink {
                     try {
                         then.accept(answer);
                     } catch (RequestFailed unreadable) {
-                        drop("its answer cannot be read: " + unreadable.remark());
+                        drop("its response cannot be read: " + unreadable.remark());
                     }
                 }));
     }

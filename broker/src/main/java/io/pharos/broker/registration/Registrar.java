@@ -300,9 +300,9 @@ public final class Registrar {
     private static void remove(NameServerLink link) {
         CompletableFuture<Void> unused = link.leave(REMOVAL_BOUND).whenComplete((done, failure) -> {
             if (failure == null) {
-                LOG.info("name server left address=[{}]", link.address());
+                LOG.info("unregistered from name server address=[{}]", link.address());
             } else {
-                LOG.warn("name server not told of the leave address=[{}]", link.address(), failure);
+                LOG.warn("unregistering from name server failed address=[{}]", link.address(), failure);
             }
         });
     }

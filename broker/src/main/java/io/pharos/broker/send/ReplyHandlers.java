@@ -75,7 +75,7 @@ public final class ReplyHandlers {
         Connection requester = requesters.find(clientId);
         if (requester == null) {
             return failed("push reply message fail, channel of <" + Quoted.bounded(clientId)
-                    + "> not found: the client is gone, or has not told this broker of itself");
+                    + "> not found: the client is gone, or has not sent a heartbeat to this broker");
         }
         long now = clock.wallMillis();
         StringBuilder properties = MessageProperties.open(request.properties(), 32);

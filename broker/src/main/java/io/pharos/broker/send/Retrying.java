@@ -187,7 +187,7 @@ public final class Retrying {
                 if (!stored.durable()) {
                     throw new RequestFailed(
                             ResponseCode.FLUSH_DISK_TIMEOUT,
-                            "the disk did not have the message in time; it may come twice, send it back again");
+                            "the message was not flushed in time; send it back again, which may deliver it twice");
                 }
                 observer.sentBack(request.group(), originalTopic(record.topic(), record.properties()), dead);
                 return Reply.OK;

@@ -57,13 +57,14 @@ public final class TableFile {
         GenerationalFile.Loaded loaded = file.load();
         for (String problem : loaded.problems()) {
             LOG.error(
-                    "table damaged problem=[{}] used=[{}]",
+                    "table file corrupt problem=[{}] used=[{}]",
                     problem,
                     loaded.source().map(Path::toString).orElse("nothing"));
         }
         if (loaded.isLost()) {
-            throw new IOException("no copy of " + path() + " can be read; put a good one there, perhaps " + path()
-                    + ".bak of a stock broker, or delete the damaged ones, " + path() + ".damaged-*, " + loss);
+            throw new IOException("no copy of " + path() + " can be read; restore a valid one, such as " + path()
+                    + ".bak of an Apache RocketMQ broker, or delete the corrupt ones, " + path() + ".damaged-*, "
+                    + loss);
         }
         return loaded.content();
     }
@@ -96,7 +97,7 @@ public final class TableFile {
         if (after > MOST_ENTRIES && after > before) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    what + " not created: this broker has " + before + " " + things + " and takes no more than "
+                    what + " not created: this broker has " + before + " " + things + " and allows at most "
                             + MOST_ENTRIES + "; delete those that nobody uses");
         }
         try {

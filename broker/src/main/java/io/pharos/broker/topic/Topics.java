@@ -98,7 +98,7 @@ public final class Topics {
     public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock, TableQuota quota)
             throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
-        Optional<byte[]> content = file.load("to begin without topics");
+        Optional<byte[]> content = file.load("to start without topics");
         Topics topics = new Topics(settings, file, clock, quota);
         if (content.isPresent()) {
             topics.state.load(TopicTable.decode(ByteBuffer.wrap(content.get())));

@@ -283,7 +283,7 @@ class ClientsTest {
         assertThat(world.memberOn(second, "g").subscribed("t").tags().matches("x".hashCode()))
                 .isFalse();
         assertThat(world.clients.findings(world.groupOf("g")))
-                .containsExactly("client[b] subscribes otherwise than client[a]: topic[t] as [y] against [x]");
+                .containsExactly("client[b] subscribes differently from client[a]: topic[t] as [y] against [x]");
     }
 
     @Test

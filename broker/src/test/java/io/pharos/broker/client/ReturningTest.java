@@ -198,7 +198,7 @@ class ReturningTest {
                     IntStream.range(0, 200).mapToObj(i -> wordy("c" + i, 1)).toList();
             file.noteLast(many);
             assertThat(file.load()).as("8 MiB of 96,000 bytes each").isEqualTo(many.subList(0, 88));
-            assertThat(lines.of("members that the next start will not know"))
+            assertThat(lines.of("consumers not persisted for the next startup"))
                     .singleElement()
                     .asString()
                     .endsWith("members=[1]");

@@ -280,8 +280,8 @@ class BrokerConfigTest {
                         "brokerRole=SLAVE needs a brokerId above 0",
                         "enableDLegerCommitLog=true: DLedger has another log format",
                         "storeType=defaultRocksDB: topics",
-                        "aclEnable=TRUE: users and rights",
-                        "readOnlyCommitLogStorePaths=/old: messages are kept in one folder",
+                        "aclEnable=TRUE: Apache RocketMQ's users and ACLs",
+                        "readOnlyCommitLogStorePaths=/old: messages are kept in one directory",
                         "fetchNamesrvAddrByAddressServer=true: name its servers in namesrvAddr")
                 .hasMessageNotContaining("\n");
     }
@@ -315,7 +315,7 @@ class BrokerConfigTest {
                         "flushDiskType=[sync]",
                         "one of ASYNC_FLUSH, SYNC_FLUSH",
                         "brokerPermission=[8]",
-                        "deleteWhen: [24] is no hour",
+                        "deleteWhen: [24] is not an hour",
                         "[5x] is no delay",
                         "namesrvAddr: ",
                         "brokerName",
@@ -361,8 +361,8 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "brokerIP1, nowhere.invalid, brokerIP1=nowhere.invalid is no address",
-        "bindAddress, nowhere.invalid, bindAddress=nowhere.invalid is no address",
+        "brokerIP1, nowhere.invalid, brokerIP1=nowhere.invalid is not an address",
+        "bindAddress, nowhere.invalid, bindAddress=nowhere.invalid is not an address",
         "listenPort, 0, listenPort=0: clients know a broker by its port"
     })
     void whereNobodyCanReachItNoBrokerStarts(String key, String value, String problem) {

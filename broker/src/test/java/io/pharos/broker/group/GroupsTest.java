@@ -133,7 +133,7 @@ class GroupsTest {
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> open(true))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContainingAll(FILE.toString(), "to begin without groups");
+                    .hasMessageContainingAll(FILE.toString(), "to start without groups");
         }
     }
 

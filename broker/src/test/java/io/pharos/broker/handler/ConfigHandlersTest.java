@@ -123,8 +123,8 @@ class ConfigHandlersTest {
         refused(
                 "deleteWhen=25",
                 1,
-                "config update refused, nothing changed: key deleteWhen: [25] is no hour; write hours from 00 to 23 with ; between them,"
-                        + " e.g. 04 or 04;16");
+                "config update refused, nothing changed: key deleteWhen: [25] is not an hour;"
+                        + " write hours from 00 to 23 with ; between them, e.g. 04 or 04;16");
         refused("brokerConfigPath=/x", 16, "Can not update config in black list. Keys: brokerConfigPath");
         refused("storePathRootDir=/x", 16, "Can not update config in black list. Keys: storePathRootDir");
     }

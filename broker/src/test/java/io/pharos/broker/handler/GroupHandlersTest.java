@@ -136,7 +136,7 @@ class GroupHandlersTest {
         assertRefused(
                 broker.ask(new DeleteGroup("TOOLS_CONSUMER", true)),
                 29,
-                "group [TOOLS_CONSUMER] is one of the broker's own, which stay");
+                "group [TOOLS_CONSUMER] is a system group and cannot be deleted");
     }
 
     @Test
@@ -151,7 +151,7 @@ class GroupHandlersTest {
             assertThat(broker.groups.mayRead("g", "TBW102")).isFalse();
             assertThat(text(broker.ask(new GroupForbidden("g", "TBW102", true))))
                     .isEqualTo(readable);
-            assertThat(audit.of("group's reading changed what=[g of topic TBW102]"))
+            assertThat(audit.of("group's read permission changed what=[g of topic TBW102]"))
                     .hasSize(2);
         }
         assertRefused(broker.ask(new GroupForbidden("g", "no", false)), 17, "topic[no] not exist");

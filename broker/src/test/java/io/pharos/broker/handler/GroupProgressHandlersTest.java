@@ -256,7 +256,7 @@ class GroupProgressHandlersTest {
         Reply answer = broker.ask(new CloneGroupOffset("G", "new", null, true));
 
         assertThat(answer.code()).isZero();
-        assertThat(answer.remark()).isEqualTo("2 offsets copied, topics looked at: 2");
+        assertThat(answer.remark()).isEqualTo("2 offsets copied, topics checked: 2");
         assertThat(broker.offsets.of("new", "T")).isEqualTo(Map.of(0, 42L));
         assertThat(broker.offsets.of("new", "U")).isEqualTo(Map.of(0, 4L));
     }
@@ -267,9 +267,9 @@ class GroupProgressHandlersTest {
         broker.online.put("G", Set.of("U"));
 
         assertThat(broker.ask(new CloneGroupOffset("G", "new", "T", false)).remark())
-                .isEqualTo("0 offsets copied, topics looked at: 0");
+                .isEqualTo("0 offsets copied, topics checked: 0");
         assertThat(broker.ask(new CloneGroupOffset("G", "new", "T", true)).remark())
-                .isEqualTo("1 offsets copied, topics looked at: 1");
+                .isEqualTo("1 offsets copied, topics checked: 1");
         assertRefused(broker.ask(new CloneGroupOffset("G", "new", "no", true)), 17, "topic[no] not exist");
     }
 

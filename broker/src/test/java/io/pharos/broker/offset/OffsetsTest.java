@@ -444,7 +444,7 @@ class OffsetsTest {
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(this::open)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContainingAll(FILE.toString(), "to let all groups start anew");
+                    .hasMessageContainingAll(FILE.toString(), "to start without consumer offsets");
         }
         files.put(FILE, "{\"offsetTable\":{}}");
         assertThat(open().find("G", "T", 0)).isEmpty();

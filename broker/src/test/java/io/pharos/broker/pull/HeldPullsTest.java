@@ -293,7 +293,7 @@ class HeldPullsTest {
                     answer = other.ask(Pulls.held(0, null), connection);
                 }
                 assertThat(answer.join().code()).isEqualTo(2);
-                assertThat(answer.join().remark()).contains("too many pulls wait here");
+                assertThat(answer.join().remark()).contains("too many long polls on this broker");
                 places.add(held.size() - before);
             }
             assertThat(places).containsExactly(4, 2, 1, 1, 0);

@@ -100,8 +100,8 @@ class ReplyHandlersTest {
         broker.requesters.clear();
         assertFailedAndStored(
                 reply(PROPERTIES),
-                "push reply message fail, channel of <asking> not found: the client is gone, or has not told this "
-                        + "broker of itself");
+                "push reply message fail, channel of <asking> not found: the client is gone, or"
+                        + " has not sent a heartbeat to this broker");
     }
 
     @Test

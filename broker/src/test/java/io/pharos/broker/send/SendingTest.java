@@ -337,7 +337,7 @@ class SendingTest {
             assertThat(waiting).isNotDone();
             slow.clock.advance(Duration.ofSeconds(3));
             Reply late = waiting.get(60, TimeUnit.SECONDS);
-            assertRefused(late, 10, "stored, but the disk did not have it in time");
+            assertRefused(late, 10, "stored, but not flushed in time");
             assertThat(SendMessage.Answer.from(late.ext()).queueOffset()).isEqualTo(1);
             disk.goOn();
         }
@@ -355,7 +355,7 @@ class SendingTest {
                 assertRefused(
                         full.ask(message(topic, "", "a")),
                         14,
-                        "100 % full and nothing is stored above 90 %; make room");
+                        "100 % full and sends are rejected above 90 %; free disk space");
             }
             assertThat(full.topics.all()).doesNotContainKeys("New", "%RETRY%new", "%DLQ%dead");
         }

@@ -19,26 +19,26 @@ class TableFileTest {
 
     @Test
     void whereThereNeverWasOneThereIsNone() throws IOException {
-        assertThat(open().load("to begin without topics")).isEmpty();
+        assertThat(open().load("to start without topics")).isEmpty();
     }
 
     @Test
     void noStartGoesOnWithoutWhatIsDamagedUntilSomebodyDecides() throws IOException {
         files.put(FILE, "");
         for (int start = 0; start < 3; start++) {
-            assertThatThrownBy(() -> open().load("to begin without topics"))
+            assertThatThrownBy(() -> open().load("to start without topics"))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("no copy of " + FILE + " can be read; put a good one there, perhaps " + FILE
-                            + ".bak of a stock broker, or delete the damaged ones, " + FILE
-                            + ".damaged-*, to begin without topics");
+                    .hasMessage("no copy of " + FILE + " can be read; restore a valid one, such as " + FILE
+                            + ".bak of an Apache RocketMQ broker, or delete the corrupt ones, " + FILE
+                            + ".damaged-*, to start without topics");
         }
 
         files.put(FILE, GOOD);
-        assertThat(open().load("to begin without topics")).hasValue(GOOD.getBytes(UTF_8));
+        assertThat(open().load("to start without topics")).hasValue(GOOD.getBytes(UTF_8));
 
         files.delete(FILE);
         files.delete(SET_ASIDE);
-        assertThat(open().load("to begin without topics")).isEmpty();
+        assertThat(open().load("to start without topics")).isEmpty();
     }
 
     private TableFile open() {

@@ -271,7 +271,7 @@ class TopicsTest {
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> open(true))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContainingAll(FILE.toString(), "to begin without topics");
+                    .hasMessageContainingAll(FILE.toString(), "to start without topics");
         }
     }
 
@@ -357,7 +357,7 @@ class TopicsTest {
                 () -> topics.putAll(many),
                 1,
                 "250000 topics not created: this broker has " + before
-                        + " topics and takes no more than 250000; delete those that nobody uses");
+                        + " topics and allows at most 250000; delete those that nobody uses");
     }
 
     private static void assertRefused(Runnable change, int code, String remark) {

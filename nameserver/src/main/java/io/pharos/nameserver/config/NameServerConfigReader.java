@@ -96,7 +96,8 @@ public final class NameServerConfigReader {
     private static List<String> problems(Settings read) {
         NameServerConfig config = new NameServerConfig(read);
         List<String> problems = new ArrayList<>();
-        refuseTrue(config, NameServerKeys.CLUSTER_TEST, "the original's cluster-test mode is not supported", problems);
+        refuseTrue(
+                config, NameServerKeys.CLUSTER_TEST, "Apache RocketMQ's cluster-test mode is not supported", problems);
         if (config.get(NameServerKeys.CONTROLLER)) {
             problems.addAll(ControllerKeys.problems(config));
         }
@@ -117,8 +118,8 @@ public final class NameServerConfigReader {
         long suspectAfter = config.get(NameServerKeys.SUSPECT_AFTER_MILLIS);
         if (probeAfter > 0 && suspectAfter - probeAfter < SHORTEST_ANSWER_MILLIS) {
             problems.add("suspectAfterMillis=" + suspectAfter + " leaves less than " + SHORTEST_ANSWER_MILLIS
-                    + " ms for an answer; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
-                    + " with probeAfterMillis=" + probeAfter + ", or set that to 0 to ask nobody");
+                    + " ms for a probe response; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
+                    + " with probeAfterMillis=" + probeAfter + ", or set that to 0 to disable probes");
         }
     }
 
@@ -136,7 +137,7 @@ public final class NameServerConfigReader {
         }
         boolean signs = !config.get(ServerKeys.PEER_ACCESS_KEY).isEmpty();
         if (config.get(ServerKeys.OPERATOR_SIGNED) && !peers.isEmpty() && !signs) {
-            problems.add("operatorSigned=true with peers needs peerAccessKey: what peers tell must be signed too");
+            problems.add("operatorSigned=true with peers needs peerAccessKey: responses of peers must be signed too");
         }
     }
 }

@@ -122,9 +122,9 @@ final class Fellow {
         become(
                 FellowState.UNSIGNED,
                 accessKey == null
-                        ? "its answer is not signed; set peerAccessKey there too"
-                        : "its answer is signed with accessKey " + accessKey
-                                + ", another secret, or for another question; compare peerAccessKey and credentialsFile");
+                        ? "its response is not signed; set peerAccessKey there too"
+                        : "its response is signed with accessKey " + accessKey
+                                + ", another secret, or for another request; compare peerAccessKey and credentialsFile");
     }
 
     /**
@@ -136,7 +136,7 @@ final class Fellow {
         pending = false;
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             quietUntilNanos = nowNanos + PEACE.toNanos();
-            become(FellowState.UNSUPPORTED, "it is no Pharos name server; tell it of fences with mqadmin");
+            become(FellowState.UNSUPPORTED, "it is not a Pharos name server; stop writes on it with mqadmin");
         } else if (answer.code() != ResponseCode.SUCCESS) {
             become(FellowState.REFUSING, "code " + answer.code() + " " + answer.remark());
         } else {
@@ -163,8 +163,8 @@ final class Fellow {
             malformed.incrementAndGet();
             become(FellowState.MALFORMED, refused.remark());
         } catch (IOException failure) {
-            LOG.error("fences of fellow not stored fellow=[{}]", address, failure);
-            become(FellowState.NOT_STORED, "see the line before; its fences do not hold here");
+            LOG.error("storing the fences of a peer failed fellow=[{}]", address, failure);
+            become(FellowState.NOT_STORED, "see the previous log line; its fences do not apply here");
         }
     }
 
@@ -210,8 +210,8 @@ final class Fellow {
         boolean differs = Math.abs(ahead) > CLOCK_TOLERANCE.toMillis();
         if (differs && !clockDiffers) {
             LOG.warn(
-                    "clock of fellow differs fellow=[{}] aheadMillis=[{}] effect=[no decision is lost, but an expiry comes"
-                            + " at another moment; set the clocks right]",
+                    "clock of fellow differs fellow=[{}] aheadMillis=[{}] effect=[no decision is lost,"
+                            + " but an expiry comes at another moment; synchronize the clocks]",
                     address,
                     ahead);
         } else if (clockDiffers && !differs) {

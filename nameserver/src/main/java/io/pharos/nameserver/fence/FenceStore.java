@@ -69,7 +69,7 @@ public final class FenceStore {
         GenerationalFile.Loaded loaded = file.load();
         String source = loaded.source().map(Path::toString).orElse("nothing");
         for (String problem : loaded.problems()) {
-            LOG.error("fence file damaged problem=[{}] used=[{}]", problem, source);
+            LOG.error("fence file corrupt problem=[{}] used=[{}]", problem, source);
         }
         Decisions decisions = Decisions.NONE;
         if (loaded.content().isPresent()) {

@@ -89,7 +89,7 @@ final class KvFormat {
                     continue;
                 }
                 if (!value.isScalarValue()) {
-                    throw new IOException("value is no text in " + TABLE);
+                    throw new IOException("value is not a string in " + TABLE);
                 }
                 entries.put(key, in.getText());
             }

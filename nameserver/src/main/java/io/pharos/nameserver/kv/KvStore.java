@@ -61,7 +61,7 @@ public final class KvStore {
         GenerationalFile.Loaded loaded = file.load();
         for (String problem : loaded.problems()) {
             LOG.error(
-                    "kv file damaged problem=[{}] used=[{}]",
+                    "kv file corrupt problem=[{}] used=[{}]",
                     problem,
                     loaded.source().map(Path::toString).orElse("nothing"));
         }

@@ -3,11 +3,11 @@ package io.pharos.nameserver.route;
 /** Why a broker or a topic of it is not in the routes any more. */
 enum Leave {
     DELETED("deleted", "an operator deleted it at the name server"),
-    UNANNOUNCED("unannounced", "the broker stopped announcing it"),
-    UNREGISTERED("unregistered", "the broker said farewell"),
+    UNANNOUNCED("unannounced", "the broker stopped registering it"),
+    UNREGISTERED("unregistered", "the broker unregistered"),
     CONNECTION_CLOSED("connection closed", "the broker's connection closed"),
     CONNECTION_LOST("connection lost", "the broker's host, or the way to it, was lost"),
-    SILENT("silent", "the broker fell silent"),
+    SILENT("silent", "the broker became unresponsive"),
     NOT_BACK("did not come back", "the broker did not come back after the name server's restart"),
     OTHER_CLUSTER("came back in another cluster", "the broker came back in another cluster"),
     OTHER_NAME("came back under another broker name", "the broker came back under another name");

@@ -61,7 +61,7 @@ final class LivenessRules {
         listen(nowNanos);
         if (asleep) {
             LOG.warn(
-                    "deadline scan came late lateMillis=[{}] brokers=[{}]",
+                    "deadline scan was delayed lateMillis=[{}] brokers=[{}]",
                     late / 1_000_000,
                     state.live().size());
             // What came meanwhile may not have been read yet.
@@ -156,7 +156,8 @@ final class LivenessRules {
             distrusting = true;
             distrustSinceNanos = nowNanos;
             LOG.warn(
-                    "many brokers silent together, own network distrusted, all routes kept silent=[{}] of=[{}]",
+                    "many brokers unresponsive at once, this name server may be isolated; all routes"
+                            + " kept silent=[{}] of=[{}]",
                     silent,
                     all);
         } else if (distrusting
@@ -164,7 +165,11 @@ final class LivenessRules {
                 && (all - silent) * SHARE >= all) {
             distrusting = false;
             believing = true;
-            LOG.warn("many brokers silent for long, believed since others are heard silent=[{}] of=[{}]", silent, all);
+            LOG.warn(
+                    "many brokers still unresponsive while others respond; they are treated as failed"
+                            + " silent=[{}] of=[{}]",
+                    silent,
+                    all);
         }
     }
 
@@ -174,7 +179,7 @@ final class LivenessRules {
             line.spare();
             line.excuse(nowNanos, 0, Duration.ZERO);
         }
-        LOG.warn("own network trusted again silent=[{}] of=[{}]", silent, all);
+        LOG.warn("name server no longer considered isolated silent=[{}] of=[{}]", silent, all);
     }
 
     private boolean isSilent(LiveBroker broker, long nowNanos) {
@@ -255,7 +260,7 @@ final class LivenessRules {
         }
         if (hangUps.merge(address, 1, Integer::sum) == HANG_UPS) {
             LOG.warn(
-                    "broker hangs up when asked for a sign of life, not asked any more address=[{}]",
+                    "broker closes the connection when probed, probes disabled for it address=[{}]",
                     Quoted.bounded(address));
         }
     }

@@ -213,7 +213,7 @@ final class RouteTable {
         }
         if (state.room().isExceeded()) {
             LOG.warn(
-                    "restored routes leave no room for further topics and brokers, a larger heap does bytes=[{}]",
+                    "restored routes use all memory for topics and brokers; raise PHAROS_HEAP bytes=[{}]",
                     state.view().registeredBytes());
         }
     }

@@ -59,7 +59,7 @@ public final class WarmCopy {
         try {
             GenerationalFile.Loaded loaded = file.load();
             damagedFiles = loaded.problems().size();
-            loaded.problems().forEach(problem -> LOG.warn("warm-start copy damaged problem=[{}]", problem));
+            loaded.problems().forEach(problem -> LOG.warn("warm-start copy corrupt problem=[{}]", problem));
             byte[] content = loaded.content().orElse(null);
             if (content == null) {
                 LOG.info("no warm-start copy file=[{}]", file.path());

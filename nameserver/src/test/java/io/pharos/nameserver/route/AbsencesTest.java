@@ -82,7 +82,7 @@ class AbsencesTest {
         server.register(a, whole(a, 2), 1);
         server.register(a, whole(a, 3), 1);
         server.clock.advance(LONG);
-        assertThat(cause("orders")).isEqualTo("it left broker[a] 3 min ago: the broker stopped announcing it");
+        assertThat(cause("orders")).isEqualTo("it left broker[a] 3 min ago: the broker stopped registering it");
     }
 
     @Test
@@ -93,7 +93,7 @@ class AbsencesTest {
         assertThat(server.routes.has("orders", "")).isTrue();
         server.clock.advance(Duration.ofSeconds(1));
         server.unregister(b, 2);
-        assertThat(cause("orders")).isEqualTo("it left broker[b] 0 s ago: the broker said farewell");
+        assertThat(cause("orders")).isEqualTo("it left broker[b] 0 s ago: the broker unregistered");
 
         server.register(a, topics(1, "orders"), 3);
         server.close(3);
@@ -102,7 +102,7 @@ class AbsencesTest {
         server.scan();
         server.register(a, topics(1, "orders"), 4);
         server.pass(LONG);
-        assertThat(cause("orders")).isEqualTo("it left broker[a] 60 s ago: the broker fell silent");
+        assertThat(cause("orders")).isEqualTo("it left broker[a] 60 s ago: the broker became unresponsive");
 
         server.register(a, topics(1, "orders"), 5);
         server.register(broker("c1", "other", 0, "a:10911", null), topics(1), 6);
@@ -204,7 +204,7 @@ class AbsencesTest {
         server.close(2);
         assertThat(server.routes.has("orders", "a")).isTrue();
         server.unregister(master("a"), 1);
-        assertThat(cause("orders")).endsWith("the broker said farewell");
+        assertThat(cause("orders")).endsWith("the broker unregistered");
     }
 
     /** A broker with these topics, at a name server that everybody has had time to register at. */

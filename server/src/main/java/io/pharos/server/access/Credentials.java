@@ -28,7 +28,7 @@ public final class Credentials {
     private static final int MAX_ACCESS_KEY = 128;
     private static final String WHAT = "credentials file";
     private static final String NO_JSON =
-            "it is no JSON of the form {\"credentials\": [{\"accessKey\": ..., \"secretKey\": ...}]}";
+            "it is not JSON of the form {\"credentials\": [{\"accessKey\": ..., \"secretKey\": ...}]}";
 
     /** Marks refusals whose remark is ours. */
     private static final int OURS = -1;
@@ -123,7 +123,7 @@ public final class Credentials {
     private static void add(Entry entry, Map<String, Entry> entries) {
         String accessKey = entry.credential().accessKey();
         if (entries.put(accessKey, entry) != null) {
-            throw new RequestFailed(OURS, "accessKey[" + Quoted.bounded(accessKey) + "] is there twice");
+            throw new RequestFailed(OURS, "accessKey[" + Quoted.bounded(accessKey) + "] is listed twice");
         }
     }
 
@@ -214,14 +214,14 @@ public final class Credentials {
 
         private String text(String name, JsonParser value) throws IOException {
             if (value.currentToken() != JsonToken.VALUE_STRING) {
-                throw problem("has a member " + name + " that is no text");
+                throw problem("has a member " + name + " that is not a string");
             }
             return value.getText();
         }
 
         private List<String> texts(String name, JsonParser value) throws IOException {
             if (value.currentToken() != JsonToken.START_ARRAY) {
-                throw problem("has a member " + name + " that is no array of texts");
+                throw problem("has a member " + name + " that is not an array of strings");
             }
             List<String> texts = new ArrayList<>();
             while (value.nextToken() != JsonToken.END_ARRAY) {

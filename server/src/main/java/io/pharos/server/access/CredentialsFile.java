@@ -75,7 +75,7 @@ public final class CredentialsFile {
             String why = String.valueOf(unusable.getMessage());
             if (!why.equals(problem)) {
                 problem = why;
-                LOG.error("credentials not reloaded, the old ones hold file=[{}] reason=[{}]", file, why);
+                LOG.error("credentials not reloaded, the previous ones stay in use file=[{}] reason=[{}]", file, why);
             }
         }
     }

@@ -92,7 +92,7 @@ public final class ConfigStore<L> {
         GenerationalFile.Loaded loaded = file.load();
         for (String problem : loaded.problems()) {
             LOG.error(
-                    "live configuration damaged problem=[{}] used=[{}]",
+                    "live configuration corrupt problem=[{}] used=[{}]",
                     problem,
                     loaded.source().map(Path::toString).orElse("nothing"));
         }
@@ -230,7 +230,7 @@ public final class ConfigStore<L> {
                 try {
                     tell(state.live());
                 } catch (RequestFailed failure) {
-                    LOG.error("shared settings not followed in full reason=[{}]", failure.remark());
+                    LOG.error("shared settings only partly applied reason=[{}]", failure.remark());
                 }
             }
             if (unsaved) {
@@ -291,7 +291,7 @@ public final class ConfigStore<L> {
             } catch (RequestFailed known) {
                 reason = known.remark();
             } catch (RuntimeException failure) {
-                LOG.error("config update not followed in full", failure);
+                LOG.error("config update only partly applied", failure);
                 reason = "see the log of the " + catalog.server();
             }
         }
@@ -299,8 +299,7 @@ public final class ConfigStore<L> {
         if (unfinished) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
-                    "config update stored and in force, but not all that follows from it was done; send it again: "
-                            + reason);
+                    "config update stored and in force, but applying it partly failed; send it again: " + reason);
         }
     }
 

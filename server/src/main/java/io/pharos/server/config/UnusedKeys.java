@@ -9,8 +9,8 @@ import java.util.List;
 
 /** Keys of the original's transport that an operator's file may hold and this server has no use for. */
 public final class UnusedKeys {
-    private static final String SERVER = "Of the original's transport; it has no effect here.";
-    private static final String CLIENT = "Of the original's outgoing client; it has no effect here.";
+    private static final String SERVER = "Configures Apache RocketMQ's transport; it has no effect here.";
+    private static final String CLIENT = "Configures Apache RocketMQ's outbound client; it has no effect here.";
 
     private UnusedKeys() {}
 

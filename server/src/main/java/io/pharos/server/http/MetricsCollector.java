@@ -45,7 +45,7 @@ final class MetricsCollector implements AutoCloseable {
             thread.execute(collection);
             return collection.get(patience.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stuck) {
-            throw new TimeoutException("others wait already");
+            throw new TimeoutException("too many scrapes are waiting");
         } finally {
             // Without an interrupt: it is dropped when it has not begun, and else goes on.
             collection.cancel(false);

@@ -80,12 +80,12 @@ final class Pages implements HttpHandler {
             return rendered(metrics.collect(), request);
         } catch (TimeoutException slow) {
             if (noise.allows()) {
-                LOG.warn("metrics not collected in time, does the disk hang?");
+                LOG.warn("metrics collection timed out; check whether the disk hangs");
             }
-            return Page.text(UNAVAILABLE, "metrics take too long to collect, as when the disk hangs; ask again later");
+            return Page.text(UNAVAILABLE, "metrics take too long to collect, as when the disk hangs; retry later");
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            return Page.text(UNAVAILABLE, "metrics were not waited for");
+            return Page.text(UNAVAILABLE, "interrupted while collecting metrics");
         } catch (ExecutionException | IOException | RuntimeException failure) {
             if (noise.allows()) {
                 LOG.error("metrics not collected", failure);

@@ -42,15 +42,15 @@ class CredentialsTest {
     @CsvSource(delimiter = '#', textBlock = """
             {"credentials": [{"secretKey": "hush"}]}                          # credential 1 has no accessKey
             {"credentials": [{"accessKey": "a", "secretKey": ""}]}             # credential 1 has no secretKey
-            {"credentials": [{"accessKey": "a", "secretKey": 1}]}              # secretKey that is no text
+            {"credentials": [{"accessKey": "a", "secretKey": 1}]}              # secretKey that is not a string
             {"credentials": [{"accessKey": "a", "secret": "hush"}]}            # unknown member [secret]; known are accessKey
             {"credentials": [{"accessKey": "a", "secretKey": "hush", "planes": ["admin"]}]} # unknown plane [admin]; there are
             {"credentials": [{"accessKey": "a", "secretKey": "hush", "brokers": "b"}]} # brokers that is no array
-            {"credentials": [{"accessKey": "a", "secretKey": "hush"}, {"accessKey": "a", "secretKey": "hush"}]} # is there twice
+            {"credentials": [{"accessKey": "a", "secretKey": "hush"}, {"accessKey": "a", "secretKey": "hush"}]} # is listed twice
             {"keys": []}                                                       # must be the array credentials
-            [{"accessKey": "a", "secretKey": "hush"}]                          # it is no JSON of the form
-            accessKey=a secretKey=hush                                         # it is no JSON of the form
-            {"credentials": [{"accessKey": "a", "secretKey": "hush             # it is no JSON of the form
+            [{"accessKey": "a", "secretKey": "hush"}]                          # it is not JSON of the form
+            accessKey=a secretKey=hush                                         # it is not JSON of the form
+            {"credentials": [{"accessKey": "a", "secretKey": "hush             # it is not JSON of the form
             """)
     void whatIsWrongIsSaidAndNoSecretIsShown(String text, String problem) {
         assertThatThrownBy(() -> Credentials.parse(text.getBytes(UTF_8)))

@@ -62,8 +62,7 @@ class ConfigStoreTest {
         store.onChange(other::add);
         for (int i = 1; i <= 2; i++) {
             assertThatThrownBy(() -> store.update("least=2", OPERATOR))
-                    .hasMessageContaining(
-                            "in force, but not all that follows from it was done; send it again: no room");
+                    .hasMessageContaining("in force, but applying it partly failed; send it again: no room");
             assertThat(other).hasSize(i);
         }
         isFull.set(false);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** {@code pharos perf produce}. */
 @Command(name = "produce", description = "Sends random bodies. Latency is from send to acknowledgement.")
 final class PerfProduceCommand extends LoadCommand {
-    @Option(names = "--in-flight", paramLabel = "N", description = "Most unacknowledged messages. Default: 2000.")
+    @Option(names = "--in-flight", paramLabel = "N", description = "Maximum unacknowledged messages. Default: 2000.")
     private int inFlight = 2000;
 
     @Override

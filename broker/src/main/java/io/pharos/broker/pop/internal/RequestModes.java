@@ -96,7 +96,7 @@ public final class RequestModes implements StateComponent {
     public void restore(byte @Nullable [] snapshot) throws IOException {
         byte[] table = snapshot != null
                 ? snapshot
-                : file.load("to begin without request modes").orElse(null);
+                : file.load("to start without request modes").orElse(null);
         modes.clear();
         if (table != null) {
             GetAllRequestModes.decodeTable(ByteBuffer.wrap(table)).forEach(this::put);

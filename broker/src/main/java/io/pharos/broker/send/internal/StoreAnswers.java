@@ -26,7 +26,7 @@ public final class StoreAnswers {
             throw busy;
         }
         if (appended == null) {
-            throw new IllegalStateException("the store gave no answer", failure);
+            throw new IllegalStateException("the store returned no result", failure);
         }
         return appended;
     }
@@ -42,7 +42,7 @@ public final class StoreAnswers {
     /** Explains a result of {@link #codeOf}; null for success. */
     public static @Nullable String remarkOf(int code) {
         return switch (code) {
-            case ResponseCode.FLUSH_DISK_TIMEOUT -> "stored, but the disk did not have it in time";
+            case ResponseCode.FLUSH_DISK_TIMEOUT -> "stored, but not flushed in time";
             case ResponseCode.SLAVE_NOT_AVAILABLE -> "stored on the master only: too few slaves are available";
             case ResponseCode.FLUSH_SLAVE_TIMEOUT -> "stored, but the slaves did not acknowledge it in time";
             default -> null;

@@ -250,7 +250,7 @@ final class TimerQueue implements Closeable {
                 if (generation.get() == started) {
                     merging = Set.of();
                     LOG.warn(
-                            "timer files not merged; this is tried again directory=[{}] reason=[{}]",
+                            "merging timer files failed, retrying directory=[{}] reason=[{}]",
                             directory,
                             failure.toString());
                 }

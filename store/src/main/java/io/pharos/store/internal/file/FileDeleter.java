@@ -70,10 +70,7 @@ public final class FileDeleter {
             return true;
         } catch (IOException failure) {
             if (!again) {
-                LOG.error(
-                        "space of a deleted file not given back, tried again until it is file=[{}]",
-                        first.file,
-                        failure);
+                LOG.error("freeing the space of a deleted file failed, retrying file=[{}]", first.file, failure);
             }
             refused.add(first);
         }

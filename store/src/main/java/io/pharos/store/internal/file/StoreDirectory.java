@@ -53,12 +53,12 @@ public final class StoreDirectory implements AutoCloseable {
             lock = FolderLock.take(root);
         } catch (IOException failure) {
             throw new IOException(
-                    "store folder " + root + " cannot be used (" + reason(failure)
-                            + "); give a folder that can be written to as storePathRootDir (--data)",
+                    "store directory " + root + " cannot be used (" + reason(failure)
+                            + "); give a writable directory as storePathRootDir (--data)",
                     failure);
         }
         if (lock == null) {
-            throw new IOException("store folder " + root
+            throw new IOException("store directory " + root
                     + " is in use by another broker; stop it or give this one a storePathRootDir (--data) of its own");
         }
         return lock;
@@ -78,7 +78,7 @@ public final class StoreDirectory implements AutoCloseable {
         } catch (IOException failure) {
             throw new IOException(
                     "commit log " + commitLog + " cannot be used (" + reason(failure)
-                            + "); give a folder that can be written to as storePathCommitLog",
+                            + "); give a writable directory as storePathCommitLog",
                     failure);
         }
         Path around = log.endsWith("commitlog") ? log.getParent() : null;
@@ -92,7 +92,10 @@ public final class StoreDirectory implements AutoCloseable {
                     : FolderLock.take(log, log.resolveSibling(log.getFileName() + ".lock"));
         } catch (IOException failure) {
             // Such as a disk of its own, mounted where nothing else may be written.
-            LOG.warn("commit log not locked, let no other broker use it folder=[{}]", commitLog, failure);
+            LOG.warn(
+                    "locking the commit log failed; make sure that no other broker uses it folder=[{}]",
+                    commitLog,
+                    failure);
             return null;
         }
         if (lock == null) {
@@ -105,7 +108,7 @@ public final class StoreDirectory implements AutoCloseable {
     /** What the system says, in few words. */
     public static String reason(IOException failure) {
         if (failure instanceof FileAlreadyExistsException noFolder) {
-            return noFolder.getFile() + " is no folder";
+            return noFolder.getFile() + " is not a directory";
         }
         String reason = failure instanceof FileSystemException known ? known.getReason() : failure.getMessage();
         return reason == null ? failure.getClass().getSimpleName() : reason;

@@ -47,7 +47,7 @@ public final class IndexLoader {
             if (!wasJustCreated) {
                 report.add("the key index file " + path + " had " + bytes
                         + " bytes; maxHashSlotNum and maxIndexNum make " + settings.fileBytes()
-                        + ". It is built again from the log");
+                        + ". It is rebuilt from the commit log");
             }
         }
         found.sort(Comparator.comparingLong(file -> file.header().begin()));
@@ -73,7 +73,7 @@ public final class IndexLoader {
         } catch (IOException unreadable) {
             Files.delete(path);
             report.add("the key index file " + path + " cannot be read (" + StoreDirectory.reason(unreadable)
-                    + ") and is built again from the log");
+                    + ") and is rebuilt from the commit log");
         }
     }
 
@@ -106,7 +106,7 @@ public final class IndexLoader {
         if (follows && whole && header.begin() < log.end()) {
             return true;
         }
-        report.add("the key index file " + file.path() + " was damaged and is built again from the log");
+        report.add("the key index file " + file.path() + " was corrupt and is rebuilt from the commit log");
         return false;
     }
 }

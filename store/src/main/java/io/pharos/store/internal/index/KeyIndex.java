@@ -127,7 +127,7 @@ public final class KeyIndex {
     private void failed(IOException failure) {
         if (!failed) {
             LOG.error(
-                    "key index not written; new messages are not found by key until it is folder=[{}]",
+                    "key index write failed; queries by key miss new messages until it succeeds folder=[{}]",
                     folder,
                     failure);
         }
@@ -160,7 +160,7 @@ public final class KeyIndex {
             last.grow();
             return builder(LogScanner.after(log, last.header().end()), last);
         } catch (IOException unusable) {
-            LOG.warn("key index file cannot be used, built again from the log file=[{}]", last.path(), unusable);
+            LOG.warn("key index file cannot be used, rebuilt from the commit log file=[{}]", last.path(), unusable);
             files = List.copyOf(files.subList(0, files.size() - 1));
             last.delete();
             return builder(LogScanner.from(log, last.header().begin()), null);

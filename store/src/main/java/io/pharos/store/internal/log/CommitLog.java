@@ -81,7 +81,7 @@ public final class CommitLog implements AutoCloseable {
             }
             if (length < segmentBytes) {
                 report.add("the last segment " + file + " had " + length + " of " + segmentBytes
-                        + " bytes and is filled up with zeros");
+                        + " bytes and is padded with zeros");
             }
             segments.add(open(folder, start, segmentBytes));
         }
@@ -94,7 +94,7 @@ public final class CommitLog implements AutoCloseable {
             throw new IOException(
                     "segment " + folder.resolve(Segment.name(start)) + " cannot be opened ("
                             + StoreDirectory.reason(failure)
-                            + "); the broker must be able to write to it, see to the disk and the file's owner",
+                            + "); the broker must be able to write to it, check the disk and the file's owner",
                     failure);
         }
     }
@@ -241,7 +241,7 @@ public final class CommitLog implements AutoCloseable {
                 Files.createDirectories(aside);
                 Path place = aside.resolve("segment-" + last.file().getFileName());
                 last.moveTo(place);
-                report.add("a segment behind the end of the log holds messages and was moved to " + place);
+                report.add("a segment after the end of the commit log holds messages and was moved to " + place);
             }
             FileOps.system().syncFolder(folder);
             segments = Arrays.copyOf(segments, segments.length - 1);

@@ -109,7 +109,7 @@ public final class LogScanner {
             }
         }
         // Where the next record begins is not known before that.
-        LOG.error("log not read, passed over file=[{}] from=[{}] to=[{}]", segment.file(), at, to);
+        LOG.error("unreadable part of the commit log skipped file=[{}] from=[{}] to=[{}]", segment.file(), at, to);
         at = to;
         return null;
     }

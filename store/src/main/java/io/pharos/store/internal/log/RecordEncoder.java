@@ -59,7 +59,7 @@ public final class RecordEncoder {
             return "its queue is " + message.queueId();
         }
         if (message.topic().indexOf('\0') >= 0 || message.properties().indexOf('\0') >= 0) {
-            return "a topic or property has a NUL character, which tells a torn record from a whole one";
+            return "a topic or property has a NUL character, which is reserved for detecting torn records";
         }
         return size > maxBytes ? "it takes " + size + " bytes; a segment of the log holds " + maxBytes : null;
     }

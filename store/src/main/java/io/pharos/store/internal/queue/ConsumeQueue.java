@@ -409,7 +409,7 @@ public final class ConsumeQueue {
                 && !lost
                 && lacksEntries(Math.max(synced, files.start(offset)), Math.min(written, files.end(offset)))) {
             lost = true;
-            LOG.error("entries of a queue lost by the disk; the next start builds them again queue=[{}]", name);
+            LOG.error("disk lost consume queue entries; restart the broker to rebuild them queue=[{}]", name);
         }
     }
 

@@ -139,9 +139,8 @@ public final class Dispatcher {
     /** Reports the misplaced records since the last call, in one sentence. */
     public void reportMisplaced() {
         if (misplaced > 0) {
-            report.accept(
-                    misplaced + " messages say that they are where their queues have others, and are not given out;"
-                            + " the first is at offset " + firstMisplaced + " of the log");
+            report.accept(misplaced + " messages have queue offsets that belong to other messages and are not"
+                    + " delivered; the first is at offset " + firstMisplaced + " of the log");
             misplaced = 0;
         }
     }

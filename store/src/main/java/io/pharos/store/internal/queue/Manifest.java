@@ -55,7 +55,7 @@ public final class Manifest {
                 continue;
             }
             if (fields.length != QUEUE_FIELDS) {
-                throw new IOException(file.path() + " has a line that is none: [" + line + "]; delete its generations");
+                throw new IOException(file.path() + " has an invalid line: [" + line + "]; delete its generations");
             }
             extents.put(
                     new QueueKey(fields[0], Integer.parseInt(fields[1])),

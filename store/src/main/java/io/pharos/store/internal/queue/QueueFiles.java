@@ -143,10 +143,11 @@ public final class QueueFiles {
         try {
             DiskProbe.requireDisk(file, unreadable);
         } catch (IOException gone) {
-            return "if it stays so, stop the broker and delete the file's folder, the next start builds it again";
+            return "if this persists, stop the broker and delete the file's directory, which is"
+                    + " rebuilt at the next startup";
         }
         damaged = true;
-        return "the next start builds the queue again, for which it reads the whole log";
+        return "restart the broker to rebuild the queue from the whole commit log";
     }
 
     /** Something is missing for good. */
@@ -257,7 +258,7 @@ public final class QueueFiles {
         try {
             Files.deleteIfExists(folder);
         } catch (DirectoryNotEmptyException strange) {
-            LOG.warn("folder of a queue or topic not deleted, it holds files of others path=[{}]", folder);
+            LOG.warn("queue or topic directory not deleted, it contains unknown files path=[{}]", folder);
             FileOps.system().syncFolder(folder);
         }
     }

@@ -172,8 +172,9 @@ public final class Queues {
             queue.loadFromFiles();
             if (!extent.isEmpty() && queue.next() < extent.next) {
                 LOG.warn(
-                        "the disk has lost entries of a queue, whose messages are passed over; the next start builds it again,"
-                                + " for which it reads the whole log folder=[{}] from=[{}] to=[{}]",
+                        "consume queue entries are corrupt and their messages are skipped; restart the"
+                                + " broker to rebuild the queue from the whole commit log folder=[{}] from=[{}]"
+                                + " to=[{}]",
                         path(name),
                         queue.next(),
                         extent.next - 1);
@@ -263,7 +264,10 @@ public final class Queues {
         try {
             return !extent.isEmpty() && queue.lacksFiles(extent, log.start());
         } catch (IOException unreadable) {
-            LOG.warn("files of a queue cannot be read; they are built again from the log queue=[{}]", name, unreadable);
+            LOG.warn(
+                    "files of a queue cannot be read; they are rebuilt from the commit log queue=[{}]",
+                    name,
+                    unreadable);
             return true;
         } finally {
             queue.closeFile();
@@ -542,7 +546,7 @@ public final class Queues {
                 }
                 leaving.remove(topic, gone);
             } catch (IOException failure) {
-                LOG.error("files of a deleted topic not deleted; tried again topic=[{}]", topic, failure);
+                LOG.error("deleting the files of a deleted topic failed, retrying topic=[{}]", topic, failure);
             }
         });
     }

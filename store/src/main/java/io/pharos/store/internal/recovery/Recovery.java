@@ -226,8 +226,8 @@ final class Recovery {
         firstCorrupt = firstCorrupt < 0 ? damage.from() : firstCorrupt;
         Path copy = fillers.keep(segment, damage.from(), damage.to());
 
-        report.add("the log was damaged from offset " + damage.from() + " to " + damage.to() + "; these "
-                + damage.bytes() + " bytes are kept in " + copy + ", all that follows is there");
+        report.add("the commit log was corrupt from offset " + damage.from() + " to " + damage.to() + "; these "
+                + damage.bytes() + " bytes are kept in " + copy + ", and the later records are intact");
         MessageRecord damaged = CommitLog.recordAt(segment, damage.from());
         if (damaged != null
                 && (damaged.size() == damage.bytes()
@@ -248,7 +248,7 @@ final class Recovery {
         int to = (int) Math.min((long) from + LOOK_AHEAD, segment.size());
         for (int index = from; index < to; index++) {
             if (segment.map().get(index) != 0) {
-                report.add("the log ended with an unfinished record at offset " + at + ", which is cut off");
+                report.add("the log ended with an unfinished record at offset " + at + ", which is truncated");
                 return;
             }
         }

@@ -74,8 +74,9 @@ public final class StoreLoader {
             log.close();
             throw new IOException(
                     "the disk cannot read all of " + settings.root() + " or of " + settings.commitLog()
-                            + "; the system's log names the file: copy it to another disk with zeros where it cannot be read"
-                            + " (dd conv=noerror,sync), which costs the messages there and no others",
+                            + "; the kernel log names the file: copy it to another disk with zeros where it"
+                            + " cannot be read (dd conv=noerror,sync), which loses only the messages in those"
+                            + " blocks",
                     unreadable);
         }
     }
@@ -170,7 +171,7 @@ public final class StoreLoader {
     private boolean hadQueues(CommitLog log, Checkpoint checkpoint) {
         boolean had = log.segments().length > 0 && checkpoint.position() > log.start();
         if (had) {
-            report.add("all consume queues and the list of them were lost; they are built again from the log");
+            report.add("all consume queues and the list of them were lost; they are rebuilt from the commit log");
         }
         return had;
     }
@@ -193,8 +194,9 @@ public final class StoreLoader {
         if (lost.isEmpty()) {
             return lost;
         }
-        report.add(lost.size() + " consume queues had lost their files and are built again from the log, the first is "
-                + lost.keySet().iterator().next());
+        report.add(
+                lost.size() + " consume queues had lost their files and are rebuilt from the commit log, the first is "
+                        + lost.keySet().iterator().next());
         for (QueueKey name : lost.keySet()) {
             queues.forget(name);
         }
@@ -232,7 +234,7 @@ public final class StoreLoader {
         Segment[] segments = log.segments();
         if (segments.length == 0) {
             if (position > 0) {
-                report.add("the log has lost all its segments; it goes on behind offset " + position);
+                report.add("the commit log has lost all its segments; it resumes after offset " + position);
             }
             // Never an offset again that a message had.
             return (position + settings.segmentBytes() - 1) / settings.segmentBytes() * settings.segmentBytes();
@@ -242,7 +244,8 @@ public final class StoreLoader {
         if (isThere) {
             return Math.max(position, log.start());
         }
-        report.add("the log lacks messages before offset " + position + " that the disk had; it is read further back");
+        report.add("the log lacks messages before offset " + position
+                + " that had been flushed; recovery starts at an earlier offset");
         for (int i = segments.length - 1; i > 0; i--) {
             if (segments[i].start() < position && isWhole(log, segments[i].start())) {
                 return segments[i].start();

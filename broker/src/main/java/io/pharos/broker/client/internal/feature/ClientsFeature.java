@@ -186,7 +186,7 @@ public final class ClientsFeature implements Feature {
         metrics.gauge("pharos_mixed_groups", "Groups whose members subscribe differently.", clients::mixedGroups);
         metrics.gauges(
                 "pharos_passed_over_messages",
-                "Messages that the owner of their queue passed over though another member of the group wants them.",
+                "Messages that the owner of their queue skipped though another member of the group wants them.",
                 List.of("consumer_group"),
                 all -> clients.groups().forEach((name, group) -> {
                     if (group.passedOver() > 0) {
@@ -206,11 +206,8 @@ public final class ClientsFeature implements Feature {
                     }
                 });
         metrics.counter(
-                "pharos_consumer_notices_sent_total",
-                "Times that a member was told that others came or went.",
-                calls::notices);
-        metrics.counter(
-                "pharos_probes_sent_total", "Signs of life that silent clients were asked for.", calls::questions);
-        metrics.counter("pharos_probes_answered_total", "Signs of life that came when asked for.", calls::answers);
+                "pharos_consumer_notices_sent_total", "Rebalance notifications sent to members.", calls::notices);
+        metrics.counter("pharos_probes_sent_total", "Probes sent to unresponsive clients.", calls::questions);
+        metrics.counter("pharos_probes_answered_total", "Probe responses received.", calls::answers);
     }
 }

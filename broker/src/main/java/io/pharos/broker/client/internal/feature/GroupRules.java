@@ -136,7 +136,7 @@ public final class GroupRules implements PullGroups, RetryGroups {
         } catch (RequestFailed failure) {
             begun.addAndGet(-together.size());
             if (noise.allows()) {
-                LOG.warn("groups not created, their next use tries again reason=[{}]", failure.remark());
+                LOG.warn("creating groups failed, retrying at their next use reason=[{}]", failure.remark());
             }
         } finally {
             together.forEach(wanted::remove);

@@ -42,7 +42,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
         metrics.server()
                 .counters(
                         "rocketmq_messages_out_total",
-                        "Messages that were given out.",
+                        "Messages that were delivered.",
                         out,
                         all -> statistics.eachGroup((topic, group, messages, bytes) -> all.call(
                                 (double) messages,
@@ -54,7 +54,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
         metrics.server()
                 .counters(
                         "rocketmq_throughput_out_total",
-                        "Bytes of messages that were given out.",
+                        "Bytes of messages that were delivered.",
                         out,
                         all -> statistics.eachGroup((topic, group, messages, bytes) -> all.call(
                                 (double) bytes,

@@ -128,8 +128,7 @@ public final class StorageFeature implements Feature {
         broker.onStop(StopStage.PERSIST, report -> {
             store.close();
             if (!store.isClean()) {
-                report.problem(
-                        "not all messages are known to be on the disk, the next start looks for what is missing");
+                report.problem("the final flush failed or timed out, recovery runs at the next startup");
             }
         });
     }

@@ -18,11 +18,11 @@ record StoreMetrics(BrokerMetrics metrics, MessageStore store, Clock clock) {
                 () -> Math.max(0, store.logEnd() - store.readableTo()));
         storage(
                 "rocketmq_storage_flush_behind_bytes",
-                "Bytes of the commit log that are not on the disk yet.",
+                "Bytes of the commit log that are not flushed yet.",
                 () -> Math.max(0, store.logEnd() - store.flushedTo()));
         metrics.gauge(
                 "pharos_damaged_messages",
-                "Messages that consumers asked for since the start and the disk has damaged.",
+                "Corrupt messages that consumers requested since startup.",
                 store::damagedMessages);
         metrics.server()
                 .gauge(

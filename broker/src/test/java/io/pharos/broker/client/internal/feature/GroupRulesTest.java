@@ -87,7 +87,7 @@ class GroupRulesTest {
         }
         ConsumerGroup group = Objects.requireNonNull(broker.clients.group("g"));
         assertThat(group.passedOver()).isEqualTo(2);
-        assertThat(group.differences().get(0)).startsWith("2 messages were passed over");
+        assertThat(group.differences().get(0)).startsWith("2 messages were skipped");
 
         broker.join(3, GroupFixture.member("g", Subscription.toTags("t", "*", 1)), 0, false);
         Objects.requireNonNull(rules.subscribed("g", "t", 1)).tags().matches("green".hashCode());
