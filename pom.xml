@@ -46,6 +46,7 @@
     <!-- Test JVMs per module. Interop tests mostly wait for other processes. -->
     <test.forks>2</test.forks>
     <interop.forks>3</interop.forks>
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
@@ -481,7 +482,7 @@
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
             </includes>
-            <argLine>-Xmx1g -XX:TieredStopAtLevel=1</argLine>
+            <argLine>${test.jvm.options}</argLine>
             <forkCount>${test.forks}</forkCount>
             <systemPropertyVariables>
               <long.runs>${long.runs}</long.runs>
@@ -604,6 +605,46 @@
         <!-- Long runs have tighter time limits. -->
         <interop.forks>2</interop.forks>
       </properties>
+    </profile>
+    <!-- Writes a JaCoCo report to each module's target/site/jacoco. No coverage figure fails the build. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.13</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <includes>
+                    <include>io.pharos.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <argLine>@{jacoco.agent} ${test.jvm.options}</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Compiles without static analysis. The launcher builds this way; ./verify runs the checks. -->
     <profile>
