@@ -18,6 +18,7 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.memory.internal.feature.MemoryFeature;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
 import io.pharos.broker.offset.internal.feature.ProgressFeature;
@@ -130,6 +131,7 @@ public final class Broker implements AutoCloseable {
     /** The list of features. Each may use the ones before it; they start in this order, and stop in reverse. */
     private void addFeatures(FeatureContext context, StorageFeature storage, AccessSetup access) throws IOException {
         MessageStore store = storage.store();
+        features.add(new MemoryFeature(context.memory()));
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
         Groups groups =

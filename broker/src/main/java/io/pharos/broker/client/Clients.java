@@ -3,6 +3,7 @@ package io.pharos.broker.client;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.internal.ReadPositions;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.pull.PullGroups.Subscribed;
 import io.pharos.protocol.broker.GetAllProducerInfo;
 import io.pharos.protocol.broker.GetConsumerListByGroup;
@@ -583,5 +584,10 @@ public final class Clients {
     @Nullable
     Connection holderOf(String clientId, long connectionId) {
         return settings.refuseDuplicates() ? namesakes.find(clientId, connectionId) : null;
+    }
+
+    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    public void limitBy(MemoryAccount account) {
+        remembered.limitBy(account);
     }
 }

@@ -2,13 +2,14 @@ package io.pharos.broker.client;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** How much clients have of something, by their host: one host cannot use up what there is for all. Not thread-safe. */
 final class HostTotals {
     private final long mostOfAHost;
     private final long most;
     private final Map<String, Long> byHost = new HashMap<>();
-    private long total;
+    private final AtomicLong total = new AtomicLong();
 
     /** Nobody has anything yet. */
     HostTotals(long mostOfAHost, long most) {
@@ -18,13 +19,13 @@ final class HostTotals {
 
     /** Whether a host may have so much more. */
     boolean hasRoomFor(String host, long more) {
-        return more <= Math.min(mostOfAHost - of(host), most - total);
+        return more <= Math.min(mostOfAHost - of(host), most - total.get());
     }
 
     /** A host has more now, or less. */
     void change(String host, long by) {
         if (by != 0) {
-            total += by;
+            total.addAndGet(by);
             byHost.merge(host, by, (before, change) -> before + change == 0 ? null : (Long) (before + change));
         }
     }
@@ -42,6 +43,6 @@ final class HostTotals {
     }
 
     long total() {
-        return total;
+        return total.get();
     }
 }

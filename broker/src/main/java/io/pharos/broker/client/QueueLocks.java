@@ -2,6 +2,7 @@ package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.client.internal.LockOwners;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.protocol.broker.LockQueues;
@@ -49,6 +50,7 @@ public final class QueueLocks {
     private final Map<Long, Map<String, Integer>> byConnection = new HashMap<>();
 
     private final HostTotals hosts = new HostTotals(MOST_OF_A_HOST, MOST);
+    private volatile MemoryAccount memory = MemoryAccount.unlimited();
 
     /** Groups that may have orphaned locks. */
     private final Set<String> orphanGroups = new HashSet<>();
@@ -97,7 +99,7 @@ public final class QueueLocks {
             Holder holder = name == null ? null : locks.get(name);
             boolean isOwn = holder != null && holder.clientId.equals(wish.clientId());
             if (name != null && (holder == null || isOwn || isOver(holder, now))) {
-                if (isOwn || hosts.hasRoomFor(next.host, 1)) {
+                if (isOwn || (hosts.hasRoomFor(next.host, 1) && memory.hasRoomFor(1))) {
                     count(wish.group(), holder, -1);
                     count(wish.group(), next, 1);
                     locks.put(name, next);
@@ -112,6 +114,8 @@ public final class QueueLocks {
         }
         dropIfEmpty(wish.group(), locks);
         if (isFull && granted.isEmpty()) {
+            memory.require(
+                    1, ResponseCode.SYSTEM_ERROR, "no queue locked for group[" + Quoted.bounded(wish.group()) + "]");
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     "no queue locked for group[" + Quoted.bounded(wish.group()) + "]: clients on " + next.host
@@ -303,5 +307,10 @@ public final class QueueLocks {
         if (locks.isEmpty()) {
             groups.remove(group);
         }
+    }
+
+    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    public void limitBy(MemoryAccount account) {
+        memory = account.countBy(hosts::total);
     }
 }

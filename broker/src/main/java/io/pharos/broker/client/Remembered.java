@@ -1,5 +1,6 @@
 package io.pharos.broker.client;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
@@ -21,6 +22,7 @@ final class Remembered {
     private static final int CODE = 24;
 
     private final HostTotals hosts;
+    private volatile MemoryAccount memory = MemoryAccount.unlimited();
 
     /**
      * Remembers nobody yet.
@@ -29,6 +31,10 @@ final class Remembered {
      */
     Remembered(long most) {
         hosts = new HostTotals(most / 2, most);
+    }
+
+    void limitBy(MemoryAccount account) {
+        memory = account.countBy(hosts::total);
     }
 
     /**
@@ -52,6 +58,12 @@ final class Remembered {
                             + hosts.mostOfAHost() / 1024
                             + " of " + hosts.most() / 1024
                             + "; name fewer groups and topics, or give the broker more PHAROS_HEAP");
+        }
+        if (more > 0) {
+            memory.require(
+                    more,
+                    ResponseCode.SYSTEM_ERROR,
+                    "heartbeat of client[" + Quoted.bounded(beat.clientId()) + "] refused");
         }
         hosts.change(host, more);
         session.bytes = bytes;

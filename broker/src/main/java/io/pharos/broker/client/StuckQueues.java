@@ -1,6 +1,7 @@
 package io.pharos.broker.client;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.QueueName;
@@ -38,6 +39,7 @@ public final class StuckQueues {
 
     private final Clients clients;
     private final int most;
+    private volatile MemoryAccount memory = MemoryAccount.unlimited();
     private final Duration after;
     private final boolean isReporting;
     private final Rules rules;
@@ -151,7 +153,9 @@ public final class StuckQueues {
     /** What is known of a queue, from now on if need be; null when there is no room for another one. */
     private @Nullable Pulls remembered(Key key, long now) {
         Pulls known = queues.get(key);
-        return known != null || queues.size() >= most ? known : queues.computeIfAbsent(key, same -> new Pulls(now));
+        return known != null || queues.size() >= most || !memory.hasRoomFor(1)
+                ? known
+                : queues.computeIfAbsent(key, same -> new Pulls(now));
     }
 
     /** A pull was refused. Nothing is kept of a queue that nobody is to consume. */
@@ -313,5 +317,10 @@ public final class StuckQueues {
                 .limit(MOST_FINDINGS)
                 .map(Stuck::sentence)
                 .toList();
+    }
+
+    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    public void limitBy(MemoryAccount account) {
+        memory = account.countBy(queues::size);
     }
 }

@@ -56,6 +56,7 @@ public final class Groups {
         this.quota = quota;
         this.autoCreate = autoCreate;
         state = new GroupState(file, clock);
+        quota.countBy(state::weight);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.pharos.broker.offset;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ final class OffsetQuota {
     private final long maxSubscriptions;
     private final AtomicLong offsets = new AtomicLong();
     private final AtomicLong subscriptions = new AtomicLong();
+
+    private volatile MemoryAccount memory = MemoryAccount.unlimited();
 
     OffsetQuota(long maxOffsets) {
         this.maxOffsets = maxOffsets;
@@ -35,8 +38,16 @@ final class OffsetQuota {
         if (offsets.get() >= maxOffsets || (subscription == null && subscriptions.get() >= maxSubscriptions)) {
             return false;
         }
+        if (!memory.hasRoomFor(OFFSETS_PER_SUBSCRIPTION)) {
+            return false;
+        }
         offsets.incrementAndGet();
         return true;
+    }
+
+    /** The account's unit is one offset. */
+    void limitBy(MemoryAccount account) {
+        memory = account.countBy(() -> Math.max(offsets.get(), subscriptions.get() * OFFSETS_PER_SUBSCRIPTION));
     }
 
     void addSubscription() {
@@ -51,6 +62,7 @@ final class OffsetQuota {
 
     String usage() {
         return offsets + " of at most " + maxOffsets + " offsets, for " + subscriptions + " of at most "
-                + maxSubscriptions + " pairs of group and topic";
+                + maxSubscriptions + " pairs of group and topic"
+                + (memory.hasRoomFor(OFFSETS_PER_SUBSCRIPTION) ? "" : ", and its memory budget is used up");
     }
 }

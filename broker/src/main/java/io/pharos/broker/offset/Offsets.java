@@ -2,6 +2,7 @@ package io.pharos.broker.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.offset.internal.ReplicatedOffsets;
 import io.pharos.broker.role.internal.Role;
@@ -561,5 +562,10 @@ public final class Offsets {
                     "it must be from 0 to " + end + ", where the queue ends");
         }
         return end;
+    }
+
+    /** Makes the table part of a broker's memory budget. Not part of the public API. */
+    public void limitBy(MemoryAccount memory) {
+        quota.limitBy(memory);
     }
 }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pulling implements ArrivalListener {
     private static final Duration EARLY_CHECK_PERIOD = Duration.ofMillis(250);
+    private static final int RETAINED_PER_PULL = 600;
     private static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
     /** Apache RocketMQ's clients wait for 30 s, so a read that has queued for longer than this would be for nobody. */
@@ -110,7 +111,7 @@ public final class Pulling implements ArrivalListener {
         this.clock = clock;
 
         this.disk = disk;
-        LongPollQuota quota = new LongPollQuota(settings.mostWaiting());
+        LongPollQuota quota = polls.newQuota("waiting_pulls", settings.mostWaiting(), RETAINED_PER_PULL);
         reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
         held = new HeldPulls(polls, quota, reader, this::elsewhere, clock);
         early = new EarlyPulls(quota);

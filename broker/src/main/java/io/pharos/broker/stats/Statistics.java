@@ -2,6 +2,7 @@ package io.pharos.broker.stats;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.Rates;
 import io.pharos.broker.pull.PullObserver;
 import io.pharos.broker.send.SendObserver;
@@ -33,6 +34,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     private final Names names;
     private final Clock clock;
     private final long mostGroups;
+    private volatile MemoryAccount memory = MemoryAccount.unlimited();
     private final Map<String, Traffic> topics = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Traffic> groups = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Meter> sentBack = new ConcurrentHashMap<>();
@@ -147,7 +149,9 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
 
     private <V> @Nullable V counters(Map<TopicGroup, V> all, TopicGroup key, Supplier<V> made) {
         V known = all.get(key);
-        return known != null || all.size() >= mostGroups ? known : all.computeIfAbsent(key, fresh -> made.get());
+        return known != null || all.size() >= mostGroups || !memory.hasRoomFor(1)
+                ? known
+                : all.computeIfAbsent(key, fresh -> made.get());
     }
 
     @Override
@@ -279,5 +283,10 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
 
     private static @Nullable Meter bytes(@Nullable Traffic traffic) {
         return traffic == null ? null : traffic.bytes;
+    }
+
+    /** Makes it part of a broker's memory budget. Not part of the public API. */
+    public void limitBy(MemoryAccount account) {
+        memory = account.countBy(() -> (long) groups.size() + sentBack.size());
     }
 }

@@ -73,6 +73,7 @@ public final class Topics {
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
         state = new TopicState(file, clock, this::addSystemTopics, this::changed);
+        quota.countBy(state::weight);
         this.clock = clock;
     }
 

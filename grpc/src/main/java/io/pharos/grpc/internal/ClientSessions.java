@@ -8,6 +8,10 @@ import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import apache.rocketmq.v2.Settings;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,12 +25,15 @@ final class ClientSessions {
     private static final Duration SCAN_PERIOD = Duration.ofSeconds(1);
     private static final int HEAP_PER_SESSION = 16_384;
     private static final int HEAP_PER_RENEWAL = 2_048;
+    private static final int RETAINED_PER_SESSION = 5_000;
+    private static final int RETAINED_PER_RENEWAL = 500;
 
     /** A parsed list of short tags takes many times its encoded size. */
     private static final int HEAP_PER_SETTINGS_BYTE = 64;
 
     private final BrokerCore core;
     private final Brokers brokers;
+    private final MemoryAccount memory;
     private final long maxSessions;
     private final long maxRenewals;
     private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
@@ -40,6 +47,10 @@ final class ClientSessions {
     ClientSessions(BrokerCore core, Brokers brokers, long heapBytes) {
         this.core = core;
         this.brokers = brokers;
+        memory = core.memory()
+                .open("grpc_clients", MemoryBudget.Kind.TRANSIENT, 1)
+                .countBy(() ->
+                        (long) sessions.size() * RETAINED_PER_SESSION + (long) renewals.get() * RETAINED_PER_RENEWAL);
         maxSessions = heapBytes / HEAP_PER_SESSION;
         maxRenewals = heapBytes / HEAP_PER_RENEWAL;
         freeSettingsBytes = heapBytes / HEAP_PER_SETTINGS_BYTE;
@@ -63,6 +74,7 @@ final class ClientSessions {
                         "this broker serves at most " + maxSessions
                                 + " gRPC clients; share clients, or raise PHAROS_HEAP");
             }
+            requireMemory(RETAINED_PER_SESSION, "no further gRPC client is served");
             session = sessions.computeIfAbsent(
                     caller.clientId(), id -> new ClientSession(core, brokers, caller, renewals));
         }
@@ -99,7 +111,16 @@ final class ClientSessions {
                     Code.TOO_MANY_REQUESTS,
                     "this push consumer holds " + own.size() + " messages, which is its limit; acknowledge them first");
         }
+        requireMemory(RETAINED_PER_RENEWAL, "no further message is renewed");
         return own;
+    }
+
+    private void requireMemory(int bytes, String refused) {
+        try {
+            memory.require(bytes, ResponseCode.SYSTEM_BUSY, refused);
+        } catch (RequestFailed full) {
+            throw new ApiException(Code.TOO_MANY_REQUESTS, full.remark());
+        }
     }
 
     void stopRenewing(Caller caller, String handle) {

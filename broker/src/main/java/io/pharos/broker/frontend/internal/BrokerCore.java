@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
@@ -53,6 +54,8 @@ public interface BrokerCore {
     GroupConfig group(String name);
 
     ClusterClient cluster();
+
+    MemoryBudget memory();
 
     PortGuard portGuard();
 

@@ -1,8 +1,32 @@
 package io.pharos.broker.memory.internal;
 
-/** The heap that the broker's tables may fill. */
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/**
+ * The one budget for what requests make a broker keep on its heap. Each table has its own limit too, but those add up to
+ * several heaps. The rest of the heap is for snapshots, registrations and requests in progress. Thread-safe; concurrent
+ * requests may exceed the budget slightly.
+ */
 public final class MemoryBudget {
+    private static final int PARTS = 64;
+    private static final int TOTAL_PARTS = 36;
+
+    /** Below the total, so that clients can return after a restart. */
+    private static final int STORED_PARTS = 28;
+
     private final long heapBytes;
+    private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
+
+    /** How long an account's contents last. */
+    public enum Kind {
+        /** They are restored at startup. */
+        STORED,
+        /** They end with a connection or the process. */
+        TRANSIENT
+    }
 
     public MemoryBudget(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -13,7 +37,58 @@ public final class MemoryBudget {
         return new MemoryBudget(Runtime.getRuntime().maxMemory());
     }
 
+    public static MemoryBudget unlimited() {
+        return new MemoryBudget(Long.MAX_VALUE);
+    }
+
     public long heapBytes() {
         return heapBytes;
+    }
+
+    public long capacityBytes() {
+        return heapBytes / PARTS * TOTAL_PARTS;
+    }
+
+    /**
+     * Opens an account.
+     *
+     * @param name labels its metric
+     * @param bytesPerUnit that stay on the heap
+     */
+    public MemoryAccount open(String name, Kind kind, int bytesPerUnit) {
+        MemoryAccount account = new MemoryAccount(this, name, kind, bytesPerUnit);
+        accounts.add(account);
+        return account;
+    }
+
+    public List<MemoryAccount> accounts() {
+        return List.copyOf(accounts);
+    }
+
+    boolean hasRoomFor(MemoryAccount account, long bytes) {
+        // Each account always has one part, so that a full table does not stop the other features.
+        if (account.usedBytes() + bytes <= heapBytes / PARTS) {
+            return true;
+        }
+        long total = bytes;
+        long stored = bytes;
+        for (MemoryAccount each : accounts) {
+            long used = each.usedBytes();
+            total += used;
+            stored += each.kind() == Kind.STORED ? used : 0;
+        }
+        return total <= capacityBytes()
+                && (account.kind() != Kind.STORED || stored <= heapBytes / PARTS * STORED_PARTS);
+    }
+
+    String exhausted() {
+        return "the broker's memory budget is used up ("
+                + accounts.stream()
+                        .map(account -> Map.entry(account.name(), account.usedBytes() >> 20))
+                        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                        .limit(3)
+                        .map(use -> use.getKey() + " " + use.getValue() + " MiB")
+                        .collect(Collectors.joining(", "))
+                + "); remove what is unused, or raise PHAROS_HEAP";
     }
 }

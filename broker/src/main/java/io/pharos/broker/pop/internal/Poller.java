@@ -325,6 +325,11 @@ final class Poller implements LongPoll {
             return passOn(poll, needed);
         }
         if (!mayLeaseNew) {
+            context.leases()
+                    .require(
+                            1,
+                            PopCodes.POLLING_FULL,
+                            "no further messages are delivered until others are acknowledged");
             throw new RequestFailed(
                     PopCodes.POLLING_FULL,
                     "group[" + key.group() + "] has " + context.state().leaseCount(key)

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -27,6 +28,7 @@ final class PopOffsets {
     private final MessageStore store;
     private final PopRules rules;
     private final int maxQueues;
+    private final MemoryAccount memory;
     private final LogLimiter noise;
 
     PopOffsets(
@@ -36,7 +38,9 @@ final class PopOffsets {
             MessageStore store,
             PopRules rules,
             int maxQueues,
+            MemoryAccount memory,
             LogLimiter noise) {
+        this.memory = memory;
         this.state = state;
         this.log = log;
         this.offsets = offsets;
@@ -70,6 +74,7 @@ final class PopOffsets {
                     "this broker keeps pop state for at most " + maxQueues
                             + " queues of groups; delete unused groups, or raise PHAROS_HEAP");
         }
+        memory.require(added, ResponseCode.SYSTEM_ERROR, "no pop state was created for the group");
         CompletableFuture<?>[] applied = seeks.stream()
                 .map(seek -> log.add(seek).thenRun(() -> followed(seek)))
                 .toArray(CompletableFuture<?>[]::new);

@@ -3,6 +3,8 @@ package io.pharos.broker.pop.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.queue.internal.LongPollQuota;
 import io.pharos.broker.queue.internal.LongPolls;
@@ -40,6 +42,9 @@ public final class PopService implements MasterService {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long MAX_POLL_MILLIS = Duration.ofMinutes(2).toMillis();
     private static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(30).toMillis();
+    private static final int RETAINED_PER_POLL = 1_300;
+    private static final int RETAINED_PER_LEASE = 42;
+    private static final int RETAINED_PER_QUEUE = 600;
     private static final int PEEK_BYTES = 256 * 1024;
 
     private final PopContext context;
@@ -58,7 +63,12 @@ public final class PopService implements MasterService {
      * @param queues pairs of group and queue with pop state
      * @param polls pops and notification requests that wait
      */
-    public record Limits(long leases, int queues, int polls) {}
+    public record Limits(long leases, int queues, int polls, MemoryBudget memory) {
+        /** Limits without a memory budget. */
+        public Limits(long leases, int queues, int polls) {
+            this(leases, queues, polls, MemoryBudget.unlimited());
+        }
+    }
 
     /**
      * Threads and other surroundings.
@@ -80,9 +90,15 @@ public final class PopService implements MasterService {
             MessageStore store, LongPolls polls, StateWriter writer, Offsets offsets, PopRules rules, Setup setup) {
         PopState state = new PopState();
         PopLog log = new PopLog(state, writer);
-        PopOffsets popOffsets = new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, setup.noise);
-        context = new PopContext(state, log, popOffsets, polls, rules, setup);
-        quota = new LongPollQuota(setup.limits.polls);
+        MemoryBudget memory = setup.limits.memory;
+        MemoryAccount queues = memory.open("pop_queues", MemoryBudget.Kind.STORED, RETAINED_PER_QUEUE)
+                .countBy(state::queueCount);
+        MemoryAccount leases = memory.open("pop_leases", MemoryBudget.Kind.STORED, RETAINED_PER_LEASE)
+                .countBy(state::leaseCount);
+        PopOffsets popOffsets =
+                new PopOffsets(state, log, offsets, store, rules, setup.limits.queues, queues, setup.noise);
+        context = new PopContext(state, log, popOffsets, polls, rules, setup, leases);
+        quota = polls.newQuota("waiting_pops", setup.limits.polls, RETAINED_PER_POLL);
     }
 
     /** To be registered with the state log. */

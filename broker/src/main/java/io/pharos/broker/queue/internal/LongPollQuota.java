@@ -1,5 +1,6 @@
 package io.pharos.broker.queue.internal;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,15 +11,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class LongPollQuota {
     private final int capacity;
+    private final MemoryAccount memory;
     private final AtomicInteger used = new AtomicInteger();
     private final Map<Object, Integer> byOwner = new ConcurrentHashMap<>();
 
-    public LongPollQuota(int capacity) {
+    LongPollQuota(int capacity, MemoryAccount memory) {
         this.capacity = capacity;
+        this.memory = memory.countBy(used::get);
     }
 
     public boolean hasRoomFor(Object owner, int slots) {
-        return usedBy(owner) + slots <= capacity - used.get();
+        return usedBy(owner) + slots <= capacity - used.get() && memory.hasRoomFor(slots);
     }
 
     /** To be called before another thread can find the request, because that one may release its slots at once. */

@@ -2,6 +2,7 @@ package io.pharos.broker.queue.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.QueueName;
 import java.time.Duration;
@@ -23,6 +24,7 @@ public final class LongPolls implements ArrivalListener {
     private static final Duration SWEEP_PERIOD = Duration.ofMillis(100);
 
     private final QueueSource source;
+    private final MemoryBudget memory;
     private final Clock clock;
     private final Map<QueueName, List<LongPoll>> queues = new ConcurrentHashMap<>();
     private final AtomicInteger size = new AtomicInteger();
@@ -30,12 +32,22 @@ public final class LongPolls implements ArrivalListener {
     private volatile boolean released;
 
     public LongPolls(QueueSource source, Clock clock) {
+        this(source, MemoryBudget.unlimited(), clock);
+    }
+
+    public LongPolls(QueueSource source, MemoryBudget memory, Clock clock) {
         this.source = source;
+        this.memory = memory;
         this.clock = clock;
     }
 
     public QueueSource source() {
         return source;
+    }
+
+    /** Creates the quota of one kind of request, within the memory budget. */
+    public LongPollQuota newQuota(String name, int slots, int bytesPerSlot) {
+        return new LongPollQuota(slots, memory.open(name, MemoryBudget.Kind.TRANSIENT, bytesPerSlot));
     }
 
     /** Expires polls from now on. Further calls do nothing. */

@@ -1,8 +1,10 @@
 package io.pharos.broker.table.internal;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import java.util.Collection;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the topic or group table by the heap. A snapshot encodes the whole table, so a long name counts as several
@@ -14,9 +16,21 @@ public final class TableQuota {
     private static final int CHARS_PER_ENTRY = 64;
 
     private final long maxEntries;
+    private final MemoryAccount memory;
 
     public TableQuota(long maxEntries) {
+        this(maxEntries, MemoryAccount.unlimited());
+    }
+
+    /** The account's unit is one entry. */
+    public TableQuota(long maxEntries, MemoryAccount memory) {
         this.maxEntries = maxEntries;
+        this.memory = memory;
+    }
+
+    /** Sets the source of the sum of {@link #weight} over the table. */
+    public void countBy(LongSupplier weight) {
+        memory.countBy(weight);
     }
 
     /** How many entries a name counts as. */
@@ -33,13 +47,14 @@ public final class TableQuota {
      * @throws RequestFailed 1 with the limit and the remedy
      */
     public void check(String what, String things, int size, long weight, Collection<String> added) {
-        if (!added.isEmpty()
-                && weight + added.stream().mapToLong(TableQuota::weight).sum() > maxEntries) {
+        long more = added.stream().mapToLong(TableQuota::weight).sum();
+        if (more > 0 && weight + more > maxEntries) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     what + " not created: this broker has " + size + " " + things + " and its heap allows "
                             + maxEntries + " (a name counts once for each " + CHARS_PER_ENTRY
                             + " characters); delete unused ones, or raise PHAROS_HEAP of the broker and its name servers");
         }
+        memory.require(more, ResponseCode.SYSTEM_ERROR, what + " not created");
     }
 }

@@ -42,6 +42,7 @@ public final class TransactionTable implements StateComponent {
      */
     private static final int FORMAT_WITH_DISCARDED = 2;
 
+    public static final int RETAINED_PER_TRANSACTION = 500;
     private static final int MAX_RECENT = 10_000;
     private static final int MAX_UNREPORTED = 500_000;
 
@@ -66,7 +67,7 @@ public final class TransactionTable implements StateComponent {
     private boolean isMaster;
     private long halfEnd;
     private long opEnd;
-    private int size;
+    private volatile int size;
 
     /** A recently ended transaction. */
     record Ended(Half half, Decision decision) {}
@@ -303,6 +304,11 @@ public final class TransactionTable implements StateComponent {
     /** The estimated heap that the ids, groups and topics of open transactions use. */
     synchronized long nameBytes() {
         return nameBytes.total();
+    }
+
+    /** An estimate of the table's heap. Takes no lock. */
+    public long retainedBytes() {
+        return (long) size * RETAINED_PER_TRANSACTION + nameBytes.total();
     }
 
     /** The number of open transactions by real topic. */

@@ -2,6 +2,7 @@ package io.pharos.broker.queue.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.protocol.message.Host;
 import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
@@ -28,7 +29,7 @@ class LongPollsTest {
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler timer = new ManualScheduler(clock);
     private final List<String> events = Collections.synchronizedList(new ArrayList<>());
-    private final LongPollQuota quota = new LongPollQuota(10);
+    private final LongPollQuota quota = new LongPollQuota(10, MemoryAccount.unlimited());
     private MessageStore store;
     private LongPolls polls;
 

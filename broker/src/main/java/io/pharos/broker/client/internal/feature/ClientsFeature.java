@@ -36,6 +36,7 @@ import java.util.concurrent.Executor;
 
 /** Who is connected, which queues they lock, and which queues nobody pulls. {@link MembershipFeature} serves their requests. */
 public final class ClientsFeature implements Feature {
+    private static final int RETAINED_PER_LOCK = 300;
     private static final Duration MEMBERS_PERIOD = Duration.ofSeconds(10);
 
     /** What clients say of themselves may take up a third of the heap. */
@@ -81,6 +82,10 @@ public final class ClientsFeature implements Feature {
         Duration after = Duration.ofSeconds(config.get(BrokerKeys.STUCK_QUEUE_SECONDS));
         int queues = (int) Math.min(Integer.MAX_VALUE, context.memory().heapBytes() / HEAP_PER_QUEUE);
         stuck = new StuckQueues(clients, queues, after, rules(groups, topics, role), clock);
+        MemoryBudget memory = context.memory();
+        clients.limitBy(memory.open("heartbeats", MemoryBudget.Kind.TRANSIENT, 1));
+        locks.limitBy(memory.open("queue_locks", MemoryBudget.Kind.STORED, RETAINED_PER_LOCK));
+        stuck.limitBy(memory.open("checked_queues", MemoryBudget.Kind.TRANSIENT, HEAP_PER_QUEUE / 8));
         members = new MembersFile(config.configFolder().resolve("members"), FileOps.system(), clock);
         rules = new GroupRules(groups, clients, locks, creating, context.noise());
         names = new KnownNames(topics, groups, clients, rules::exists);
@@ -112,6 +117,10 @@ public final class ClientsFeature implements Feature {
 
     private List<Away> present() {
         return clients.members(stuck.pulled());
+    }
+
+    Role role() {
+        return role;
     }
 
     public Clients registry() {

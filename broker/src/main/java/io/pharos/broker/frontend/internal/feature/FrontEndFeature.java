@@ -16,6 +16,7 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.request.internal.Action;
@@ -62,6 +63,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final ServerMetrics metrics;
     private final Scheduler timer;
     private final Clock clock;
+    private final MemoryBudget memory;
     private final AccessSetup access;
     private final Clients clients;
     private final ClusterClient cluster;
@@ -83,6 +85,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         config = context.config();
         timer = context.timer();
         clock = context.clock();
+        memory = context.memory();
         this.topics = topics;
         this.groups = groups;
         this.access = access;
@@ -173,6 +176,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public ClusterClient cluster() {
         return cluster;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.internal.TableQuota;
@@ -14,6 +15,8 @@ import java.io.IOException;
 public final class GroupsFeature implements Feature {
     /** A group's JSON is larger than a topic's: 50,000 groups on the default heap. */
     private static final int HEAP_PER_GROUP = 5_120;
+
+    private static final int RETAINED_PER_GROUP = 1_300;
 
     private final LiveConfig config;
     private final StateLog state;
@@ -27,7 +30,9 @@ public final class GroupsFeature implements Feature {
                 config.live().autoCreateSubscriptionGroup(),
                 FileOps.system(),
                 context.clock(),
-                new TableQuota(context.memory().heapBytes() / HEAP_PER_GROUP));
+                new TableQuota(
+                        context.memory().heapBytes() / HEAP_PER_GROUP,
+                        context.memory().open("groups", MemoryBudget.Kind.STORED, RETAINED_PER_GROUP)));
     }
 
     @Override

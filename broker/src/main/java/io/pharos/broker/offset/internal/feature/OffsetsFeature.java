@@ -11,6 +11,7 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.Queues;
@@ -28,6 +29,8 @@ public final class OffsetsFeature implements Feature {
 
     /** Includes the copies made while the table is written: 550,000 offsets on the default heap. */
     private static final int HEAP_PER_OFFSET = 470;
+
+    private static final int RETAINED_PER_OFFSET = 160;
 
     private final LiveConfig config;
     private final StorageFeature storage;
@@ -56,6 +59,7 @@ public final class OffsetsFeature implements Feature {
                 queues,
                 clock,
                 context.memory().heapBytes() / HEAP_PER_OFFSET);
+        offsets.limitBy(context.memory().open("offsets", MemoryBudget.Kind.STORED, RETAINED_PER_OFFSET));
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         this.threads = threads;
         long heap = context.memory().heapBytes();
         PopService.Limits limits = new PopService.Limits(
-                heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL));
+                heap / HEAP_PER_LEASE, (int) (heap / HEAP_PER_QUEUE), (int) (heap / HEAP_PER_POLL), context.memory());
         service = new PopService(
                 store,
                 polls,

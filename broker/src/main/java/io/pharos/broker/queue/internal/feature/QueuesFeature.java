@@ -16,7 +16,7 @@ public final class QueuesFeature implements Feature {
 
     public QueuesFeature(FeatureContext context, MessageStore store) {
         timer = context.timer();
-        polls = new LongPolls(new LocalQueues(store), context.clock());
+        polls = new LongPolls(new LocalQueues(store), context.memory(), context.clock());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.handler.StatsHandlers;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.ViewBrokerStatsData;
@@ -31,6 +32,8 @@ public final class StatisticsFeature implements Feature {
                         context.config().get().get(BrokerKeys.BROKER_CLUSTER_NAME), groups::contains, topics::isSystem),
                 context.clock(),
                 context.memory().heapBytes() / HEAP_PER_COUNTED_GROUP);
+        statistics.limitBy(
+                context.memory().open("statistics", MemoryBudget.Kind.TRANSIENT, HEAP_PER_COUNTED_GROUP / 7));
     }
 
     @Override

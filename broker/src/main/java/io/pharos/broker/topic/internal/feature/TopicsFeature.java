@@ -7,6 +7,7 @@ import io.pharos.broker.config.LiveSettings;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
@@ -28,6 +29,8 @@ public final class TopicsFeature implements Feature {
     /** Includes the encoded table and the registration: 100,000 topics on the default heap, which a name server accepts. */
     private static final int HEAP_PER_TOPIC = 2_560;
 
+    private static final int RETAINED_PER_TOPIC = 800;
+
     private final LiveConfig config;
     private final StorageFeature storage;
     private final Topics topics;
@@ -41,7 +44,9 @@ public final class TopicsFeature implements Feature {
                 settings(config.get(), config.live()),
                 FileOps.system(),
                 context.clock(),
-                new TableQuota(context.memory().heapBytes() / HEAP_PER_TOPIC));
+                new TableQuota(
+                        context.memory().heapBytes() / HEAP_PER_TOPIC,
+                        context.memory().open("topics", MemoryBudget.Kind.STORED, RETAINED_PER_TOPIC)));
     }
 
     private static TopicSettings settings(BrokerConfig config, LiveSettings live) {

@@ -13,6 +13,8 @@ import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.TopicMetrics;
 import io.pharos.broker.offset.Commit;
 import io.pharos.broker.offset.Offsets;
@@ -38,6 +40,7 @@ import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
 import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
@@ -62,6 +65,7 @@ public final class TransactionsFeature implements Feature {
     private static final int HEAP_PER_TRANSACTION = 2_048;
 
     private final StorageFeature storage;
+    private final MemoryAccount memory;
     private final Topics topics;
     private final Offsets offsets;
     private final Timers timers;
@@ -117,6 +121,9 @@ public final class TransactionsFeature implements Feature {
                 3_600_000);
         MessageStore store = storage.store();
         open = new TransactionTable(store, visitor -> ApacheTransactions.replay(store, visitor));
+        memory = context.memory()
+                .open("transactions", MemoryBudget.Kind.STORED, 1)
+                .countBy(open::retainedBytes);
         discarded = new DiscardedTransactions(() -> oldestHalf(store));
         transactions = new Transactions(
                 open,
@@ -182,6 +189,10 @@ public final class TransactionsFeature implements Feature {
 
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
         timers.checkNotCancellation(message);
+        memory.require(
+                TransactionTable.RETAINED_PER_TRANSACTION,
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "the half message was not stored");
         return transactions.prepare(message, producerGroup, wait);
     }
 

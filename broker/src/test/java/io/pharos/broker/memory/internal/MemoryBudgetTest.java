@@ -1,0 +1,36 @@
+package io.pharos.broker.memory.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+    private static final int MIB = 1 << 20;
+
+    private final MemoryBudget budget = new MemoryBudget(64L * MIB);
+    private final MemoryAccount topics = budget.open("topics", MemoryBudget.Kind.STORED, MIB);
+    private final MemoryAccount leases = budget.open("leases", MemoryBudget.Kind.STORED, MIB);
+    private final MemoryAccount clients = budget.open("clients", MemoryBudget.Kind.TRANSIENT, MIB);
+
+    @Test
+    void storedTablesShareTheirPartAndLeaveTheRestToClients() {
+        topics.countBy(() -> 20);
+        leases.countBy(() -> 7);
+
+        assertThat(leases.hasRoomFor(1)).isTrue();
+        assertThat(leases.hasRoomFor(2)).isFalse();
+        assertThat(clients.hasRoomFor(9)).isTrue();
+        assertThat(clients.hasRoomFor(10)).isFalse();
+    }
+
+    @Test
+    void fullBudgetLeavesEachTableItsMinimumAndNamesTheLargest() {
+        topics.countBy(() -> 40);
+
+        assertThat(leases.hasRoomFor(1)).isTrue();
+        assertThat(topics.hasRoomFor(0)).isTrue();
+        assertThatThrownBy(() -> leases.require(2, 1, "not leased"))
+                .hasMessageContaining("not leased: the broker's memory budget is used up (topics 40 MiB");
+    }
+}
