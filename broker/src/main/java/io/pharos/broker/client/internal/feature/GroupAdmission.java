@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class GroupAdmission implements HeartbeatGroups {
     private final Groups groups;
     private final Topics topics;
     private final Executor creating;
+    private final BooleanSupplier isMaster;
     private final Supplier<CompletionStage<@Nullable Void>> registered;
 
     /** Groups that somebody waits for. */
@@ -48,6 +50,16 @@ public final class GroupAdmission implements HeartbeatGroups {
      */
     public GroupAdmission(
             Groups groups, Topics topics, Executor creating, Supplier<CompletionStage<@Nullable Void>> registered) {
+        this(groups, topics, creating, registered, () -> true);
+    }
+
+    GroupAdmission(
+            Groups groups,
+            Topics topics,
+            Executor creating,
+            Supplier<CompletionStage<@Nullable Void>> registered,
+            BooleanSupplier isMaster) {
+        this.isMaster = isMaster;
         this.registered = registered;
         this.groups = groups;
         this.topics = topics;
@@ -60,7 +72,9 @@ public final class GroupAdmission implements HeartbeatGroups {
 
     @Override
     public CompletionStage<?> create(Collection<Membership> consumers, String host) {
+        // A pop consumer may never reach the master, so what a slave created for it would exist only there.
         List<String> missing = consumers.stream()
+                .filter(consumer -> !"CONSUME_POP".equals(consumer.consumeType()) || isMaster.getAsBoolean())
                 .map(Membership::group)
                 .filter(group -> !isSettled(group))
                 .toList();

@@ -71,8 +71,8 @@ public record MembershipFeature(
                 query(GetAllProducerInfo.SPEC),
                 query(QuerySubscriptionByConsumer.SPEC)
                         .on(QuerySubscriptionByConsumer::group, QuerySubscriptionByConsumer::topic));
-        GroupAdmission admission =
-                new GroupAdmission(groups, topics, broker.pool(Pool.CREATING), nameServers::announced);
+        GroupAdmission admission = new GroupAdmission(
+                groups, topics, broker.pool(Pool.CREATING), nameServers::announced, clients.role()::isMaster);
         new ClientHandlers(clients.registry(), clients.locks(), admission, clients.stuck(), pulling::subscribed)
                 .enter(table, broker.pool(Pool.ADMIN), filters, context.clock());
         table.intercept(LockQueues.LOCK.code(), clients.lockOwners())

@@ -196,4 +196,25 @@ class GroupAdmissionTest {
         registered.complete(null);
         assertThat(created).isCompleted();
     }
+
+    @Test
+    void slaveCreatesNothingForAPopConsumer() throws IOException {
+        GroupFixture broker = new GroupFixture(folder, true);
+        GroupAdmission admission = new GroupAdmission(
+                broker.groups,
+                broker.topics,
+                Runnable::run,
+                () -> CompletableFuture.completedFuture(null),
+                () -> false);
+        Membership popping = new Membership("popping", "CONSUME_POP", "CLUSTERING", null, false, new TreeMap<>());
+
+        assertThat(admission
+                        .create(List.of(popping, GroupFixture.member("pulling")), HOST)
+                        .toCompletableFuture())
+                .isCompleted();
+
+        assertThat(broker.groups.find("popping")).isNull();
+        assertThat(broker.topics.find("%RETRY%popping")).isNull();
+        assertThat(broker.topics.find("%RETRY%pulling")).isNotNull();
+    }
 }
