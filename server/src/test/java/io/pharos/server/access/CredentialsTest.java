@@ -45,7 +45,7 @@ class CredentialsTest {
             {"credentials": [{"accessKey": "a", "secretKey": 1}]}              # secretKey that is not a string
             {"credentials": [{"accessKey": "a", "secret": "hush"}]}            # unknown member [secret]; known are accessKey
             {"credentials": [{"accessKey": "a", "secretKey": "hush", "planes": ["admin"]}]} # unknown plane [admin]; there are
-            {"credentials": [{"accessKey": "a", "secretKey": "hush", "brokers": "b"}]} # brokers that is no array
+            {"credentials": [{"accessKey": "a", "secretKey": "hush", "brokers": "b"}]} # brokers that is not an array
             {"credentials": [{"accessKey": "a", "secretKey": "hush"}, {"accessKey": "a", "secretKey": "hush"}]} # is listed twice
             {"keys": []}                                                       # must be the array credentials
             [{"accessKey": "a", "secretKey": "hush"}]                          # it is not JSON of the form
