@@ -9,6 +9,7 @@ import io.pharos.broker.client.Leaving;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -22,6 +23,7 @@ import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The tables of a broker in a folder, and clients without sockets. */
-public final class GroupFixture {
+public final class GroupFixture implements AutoCloseable {
     private static final Command HEARTBEAT = Command.request(34, 1, ExtFields.EMPTY, Command.NO_BODY);
 
     public final ManualClock clock = new ManualClock();
@@ -38,14 +40,19 @@ public final class GroupFixture {
     public final QueueLocks locks =
             new QueueLocks(clock, topic -> new TopicConfig(topic, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
     public final Clients clients;
+    private final MasterLog log;
 
     public GroupFixture(Path folder, boolean autoCreate) throws IOException {
-        groups = Groups.open(folder.resolve("subscriptionGroup.json"), autoCreate, FileOps.system(), clock);
+        groups = Groups.open(
+                folder.resolve("subscriptionGroup.json"), autoCreate, FileOps.system(), clock, TableQuota.UNLIMITED);
         topics = Topics.open(
                 folder.resolve("topics.json"),
                 new TopicSettings("c", "b", false, 8, true, true, "", 18),
                 FileOps.system(),
-                clock);
+                clock,
+                TableQuota.UNLIMITED);
+        log = new MasterLog(folder.resolve("tables"), clock).withSegmentBytes(16 << 20);
+        log.start(() -> List.of(log.attach(topics), log.attach(groups)));
         clients = new Clients(
                 ClientSettings.DEFAULT,
                 clock,
@@ -70,6 +77,11 @@ public final class GroupFixture {
         groupsOf.put(membership.group(), membership);
         HeartBeatBody body = new HeartBeatBody("client" + client, new TreeSet<>(), groupsOf, fingerprint, isShort);
         clients.heartbeat(body, new FakeConnection(client, clock), HEARTBEAT);
+    }
+
+    @Override
+    public void close() {
+        log.close();
     }
 
     /** Hears of everything and does nothing. */

@@ -20,6 +20,7 @@ import io.pharos.broker.send.SendObserver;
 import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
@@ -119,6 +120,7 @@ public final class MessagingFixture
 
     private @Nullable RuntimeException failure;
 
+    private final MasterLog log;
     private final Dispatcher dispatcher;
 
     public MessagingFixture(Path folder) throws IOException {
@@ -130,7 +132,11 @@ public final class MessagingFixture
                 folder.resolve("topics.json"),
                 new TopicSettings("cluster", "b", true, 8, true, true, "", 18),
                 FileOps.system(),
-                clock);
+                clock,
+                TableQuota.UNLIMITED);
+        // On the default file system, so that a simulated disk fault affects only messages.
+        log = new MasterLog(Path.of(folder.toString(), "tables"), clock);
+        log.start(() -> log.attach(topics));
         topics.put(new TopicConfig("T", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of()));
         Pulling[] woken = new Pulling[1];
         store = MessageStore.open(
@@ -249,6 +255,7 @@ public final class MessagingFixture
     @Override
     public void close() {
         store.close();
+        log.close();
     }
 
     @Override

@@ -127,7 +127,12 @@ public final class DelayedMessages implements ArrivalListener {
         runOn(loop);
     }
 
-    /** Begins to deliver; to be called once. */
+    /**
+     * Begins to deliver without a state log; to be called once.
+     *
+     * @deprecated a crash may repeat deliveries; use {@link #logTo}
+     */
+    @Deprecated
     public void start() {
         WorkLoop loop = new WorkLoop(scheduler, clock, () -> CompletableFuture.completedFuture(null));
         runOn(loop);
@@ -166,7 +171,9 @@ public final class DelayedMessages implements ArrivalListener {
      * its scheduler has ended and the store is closed.
      *
      * @return false when some may be delivered once more
+     * @deprecated only needed after {@link #start}; a state log writes the progress with its snapshots
      */
+    @Deprecated
     public boolean saveLast() {
         if (store.flushedTo() >= store.logEnd()) {
             return write(next());

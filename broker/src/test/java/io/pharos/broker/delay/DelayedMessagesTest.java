@@ -3,7 +3,9 @@ package io.pharos.broker.delay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.MessagingFixture;
+import io.pharos.broker.schedule.internal.WorkLoop;
 import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
@@ -13,8 +15,6 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
-import io.pharos.store.ReadLimits;
-import io.pharos.store.StoreSettings;
 import io.pharos.store.TagFilter;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DelayedMessagesTest {
-    private static final Host HOST = Host.parse("127.0.0.1:10911");
     private static final DelayLevels LEVELS = DelayLevels.parse("1s 10s");
     private static final WaitingRoom ROOM = new WaitingRoom(LEVELS);
 
@@ -50,30 +50,41 @@ class DelayedMessagesTest {
     private final Map<String, Integer> topics = new HashMap<>(Map.of("T", 4));
     private @Nullable DelayedMessages delayed;
     private ManualScheduler scheduler = new ManualScheduler(clock);
+    private MasterLog log;
     private MessageStore store;
 
     @BeforeEach
-    void open() throws IOException {
-        open(LEVELS);
-    }
-
-    private void open(DelayLevels levels) throws IOException {
-        StoreSettings settings = StoreSettings.in(folder, HOST).withSizes(1 << 20, 1_000);
-        store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 20, clock, (topic, queueId, next) -> {
+    void start() throws IOException {
+        log = new MasterLog(folder, clock, (topic, queueId, next) -> {
             if (delayed != null) {
                 delayed.arrived(topic, queueId, next);
             }
         });
+        open(LEVELS);
+    }
+
+    /** Restarts, after a crash unless the log was closed. */
+    private void open(DelayLevels levels) throws IOException {
         scheduler = new ManualScheduler(clock);
-        DelayedMessages opened = DelayedMessages.open(
-                store, levels, folder.resolve("config/delayOffset.json"), this::queuesOf, clock, scheduler);
-        delayed = opened;
-        opened.start();
+        delayed = log.start(() -> {
+            store = log.store();
+            DelayedMessages opened = DelayedMessages.open(
+                    store, levels, folder.resolve("config/delayOffset.json"), this::queuesOf, clock, scheduler);
+            // Waiting here keeps all steps on the test's thread.
+            WorkLoop loop = new WorkLoop(
+                    scheduler,
+                    clock,
+                    () -> CompletableFuture.completedFuture(
+                            log.state().applied().join()));
+            opened.logTo(log.state(), loop);
+            log.role().register(loop);
+            return opened;
+        });
     }
 
     /** With other levels, and another progress than the store's. */
     private void restart(DelayLevels levels, Map<Integer, Long> offsets) throws IOException {
-        store.close();
+        log.close();
         Path file = folder.resolve("config/delayOffset.json");
         Files.createDirectories(file.getParent());
         Files.write(file, new DelayOffsets(DataVersion.NONE, new TreeMap<>(offsets)).encode());
@@ -82,7 +93,7 @@ class DelayedMessagesTest {
 
     @AfterEach
     void close() {
-        store.close();
+        log.close();
     }
 
     @Test
@@ -144,10 +155,9 @@ class DelayedMessagesTest {
         scheduler.advance(Duration.ofSeconds(1));
         send("during", 1);
         send("after", 2);
-        store.close();
-        delayed().saveLast();
+        log.close();
         clock.advance(Duration.ofSeconds(5));
-        open();
+        open(LEVELS);
         scheduler.advance(Duration.ZERO);
         assertThat(bodies("T", 3)).containsExactly("before", "during");
         assertThat(delayed().waiting()).isEqualTo(1);
@@ -157,15 +167,15 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void whatTheDiskDidNotTakeBeforeTheEndComesOnceMore() throws Exception {
+    void aCrashBeforeTheSnapshotRepeatsNoDelivery() throws Exception {
         send("one", 1);
         scheduler.advance(Duration.ofSeconds(1));
+
+        open(LEVELS);
+        scheduler.advance(Duration.ofSeconds(1));
+
         assertThat(bodies("T", 3)).containsExactly("one");
-        assertThat(store.flushedTo()).isLessThan(store.logEnd());
-        delayed().saveLast();
-        DelayedMessages next = DelayedMessages.open(
-                store, LEVELS, folder.resolve("config/delayOffset.json"), this::queuesOf, clock, scheduler);
-        assertThat(next.waiting()).isEqualTo(1);
+        assertThat(delayed().waiting()).isZero();
     }
 
     @ParameterizedTest
@@ -177,8 +187,7 @@ class DelayedMessagesTest {
             send(body, 1);
         }
         if (crashes) {
-            store.close();
-            open();
+            open(LEVELS);
         }
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(bodies("T", 3)).isEqualTo(sent);
@@ -238,9 +247,8 @@ class DelayedMessagesTest {
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(bodies("T", 3)).containsExactly("new");
 
-        store.close();
-        delayed().saveLast();
-        open();
+        log.close();
+        open(LEVELS);
         scheduler.advance(Duration.ofSeconds(9));
         assertThat(delayed().waiting()).isZero();
         assertThat(bodies("T", 3)).containsExactly("new");

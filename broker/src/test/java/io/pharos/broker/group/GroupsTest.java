@@ -3,7 +3,9 @@ package io.pharos.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.offset.MemoryFileOps;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
@@ -14,23 +16,38 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class GroupsTest {
     private static final Path FILE = Path.of("/store/config/subscriptionGroup.json");
 
     private final MemoryFileOps files = new MemoryFileOps();
     private final ManualClock clock = new ManualClock();
+
+    @TempDir
+    private Path directory;
+
+    private MasterLog log;
     private Groups groups;
 
     @BeforeEach
     void openEmpty() throws IOException {
-        groups = open(true);
+        log = new MasterLog(directory, clock);
+        open(true);
     }
 
+    @AfterEach
+    void close() {
+        log.close();
+    }
+
+    /** Restarts after a crash. */
     private Groups open(boolean autoCreate) throws IOException {
-        return Groups.open(FILE, autoCreate, files, clock);
+        groups = log.start(() -> log.attach(Groups.open(FILE, autoCreate, files, clock, TableQuota.UNLIMITED)));
+        return groups;
     }
 
     private static GroupConfig group(String name, String members) {
@@ -72,6 +89,7 @@ class GroupsTest {
                 () -> closed.createAll(List.of("other")),
                 26,
                 "subscription group [other] does not exist, and autoCreateSubscriptionGroup is false on this broker");
+        groups.autoCreate(true);
         assertRefused(
                 () -> groups.createAll(List.of("../../x")),
                 26,
@@ -106,25 +124,26 @@ class GroupsTest {
     }
 
     @Test
-    void aDiskThatRefusesLeavesEverythingAsItWas() throws IOException {
+    void aChangeThatTheLogRefusesHasNoEffect() throws IOException {
         groups.put(GroupConfig.of("g"));
         groups.setReadable("g", "T", false);
-        String refusal = "group [g] not changed: it could not be stored, see the broker's log";
-        for (int step = 0; step < 8; step++) {
-            files.failAfter(step);
-            assertRefused(() -> groups.put(group("g", ",\"retryMaxTimes\":3")), 1, refusal);
-            assertRefused(() -> groups.delete("g"), 1, refusal);
-            assertRefused(() -> groups.setReadable("g", "T", true), 1, refusal);
-            files.repair();
-            assertThat(groups.find("g")).isEqualTo(GroupConfig.of("g"));
-            assertThat(groups.mayRead("g", "T")).isFalse();
-            assertThat(open(true).all()).isEqualTo(groups.all());
-        }
+        Map<String, GroupConfig> before = groups.all();
+        log.store().log().fence("no master");
+
+        String refusal = "change not stored: no master";
+        assertRefused(() -> groups.put(group("g", ",\"retryMaxTimes\":3")), 14, refusal);
+        assertRefused(() -> groups.delete("g"), 14, refusal);
+        assertRefused(() -> groups.setReadable("g", "T", true), 14, refusal);
+
+        assertThat(groups.all()).isEqualTo(before);
+        assertThat(groups.mayRead("g", "T")).isFalse();
+        assertThat(open(true).all()).isEqualTo(before);
     }
 
     @Test
     void aDamagedFileGivesWayToItsLastGoodGenerationAndNoneIsNotTheSameAsNoGroup() throws IOException {
         groups.put(group("g", ",\"consumeEnable\":false"));
+        log.snapshot();
         files.put(FILE, "{\"subscriptionGroupTable\":{\"g\":");
         assertThat(open(true).find("g")).isEqualTo(group("g", ",\"consumeEnable\":false"));
 
@@ -158,6 +177,7 @@ class GroupsTest {
         assertThat(taken.mayRead("g", "T")).isFalse();
         taken.put(group("g", ",\"retryMaxTimes\":4," + policy));
         taken.setReadable("g", "U", true);
+        log.snapshot();
         assertThat(files.text(FILE))
                 .contains("\"forbiddenTable\":{\"g\":{\"T\":4,\"U\":2}}")
                 .contains(policy + ",\"groupSysFlag\":0")
@@ -189,7 +209,8 @@ class GroupsTest {
 
         assertThat(groups.all())
                 .containsKeys(IntStream.range(0, 16).mapToObj(i -> "g" + i).toArray(String[]::new));
-        assertThat(open(true).all()).isEqualTo(groups.all());
+        Map<String, GroupConfig> before = groups.all();
+        assertThat(open(true).all()).isEqualTo(before);
     }
 
     private static void assertRefused(Runnable change, int code, String remark) {

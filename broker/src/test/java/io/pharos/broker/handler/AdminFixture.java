@@ -1,6 +1,7 @@
 package io.pharos.broker.handler;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.client.ClientEvents;
 import io.pharos.broker.client.ClientSettings;
 import io.pharos.broker.client.Clients;
@@ -11,6 +12,7 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.FakeQueues;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -39,6 +41,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,6 +65,7 @@ final class AdminFixture implements AutoCloseable {
     int retentions;
     CompletableFuture<@Nullable Void> announced = CompletableFuture.completedFuture(null);
     private final WorkerPool admin = new WorkerPool("admin", 1, 77);
+    private final MasterLog log;
     private final Dispatcher dispatcher;
     private final FakeConnection peer = new FakeConnection(1, clock);
 
@@ -70,9 +74,13 @@ final class AdminFixture implements AutoCloseable {
                 folder.resolve("topics.json"),
                 new TopicSettings("c", "b", true, 8, true, true, "", 18),
                 FileOps.system(),
-                clock);
-        groups = Groups.open(folder.resolve("subscriptionGroup.json"), true, FileOps.system(), clock);
+                clock,
+                TableQuota.UNLIMITED);
+        groups = Groups.open(
+                folder.resolve("subscriptionGroup.json"), true, FileOps.system(), clock, TableQuota.UNLIMITED);
         offsets = Offsets.open(folder.resolve("consumerOffset.json"), FileOps.system(), queues, clock, Long.MAX_VALUE);
+        log = new MasterLog(folder.resolve("tables"), clock);
+        log.start(() -> List.of(log.attach(topics), log.attach(groups), log.attach(offsets)));
         StoreSettings settings = StoreSettings.in(folder.resolve("store"), Host.parse("127.0.0.1:10911"))
                 .withSizes(1 << 20, 1_000);
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 20, clock, (topic, queueId, next) -> {});
@@ -157,6 +165,7 @@ final class AdminFixture implements AutoCloseable {
     @Override
     public void close() {
         store.close();
+        log.close();
         admin.close();
     }
 }

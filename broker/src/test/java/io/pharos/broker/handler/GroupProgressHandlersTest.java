@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ class GroupProgressHandlersTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private OffsetFixture broker;
 
     @BeforeEach
@@ -161,6 +163,7 @@ class GroupProgressHandlersTest {
         Reply answer = broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
 
         assertThat(text(answer)).isEqualTo("{\"offsetTable\":{" + QUEUE_0 + ":21," + QUEUE_1 + ":0}}");
+        broker.log.snapshot();
         assertThat(Files.readString(folder.resolve("consumerOffset.json")))
                 .contains("\"offsetTable\":{\"T@G\":{0:21,1:0}}", "\"resetOffsetTable\":{\"T@G\":{\"0\":21,\"1\":0}}");
         assertThat(broker.offsets.commit("G", "T", 0, 95)).isEqualTo(Commit.RESET_PENDING);
@@ -233,18 +236,13 @@ class GroupProgressHandlersTest {
     }
 
     @Test
-    void aResetThatCannotBeStoredIsRefusedAndItsReasonIsInTheLogOnly() throws Exception {
+    void aResetThatTheCommitLogRefusesHasNoEffect() {
         broker.offsets.commit("G", "T", 0, 90);
-        Files.createDirectory(folder.resolve("consumerOffset.json.gen-1.tmp"));
-        Files.writeString(folder.resolve("consumerOffset.json.gen-1.tmp/in the way"), "");
+        broker.log.store().log().fence("no master");
 
         Reply answer = broker.ask(new InvokeBrokerToResetOffset("G", "T", -1, null, 205, true));
 
-        assertRefused(
-                answer,
-                1,
-                "reset of group[G] topic[T] refused: it could not be stored, see the log of the broker; nothing has"
-                        + " changed");
+        assertRefused(answer, 14, "change not stored: no master");
         assertThat(broker.offsets.find("G", "T", 0)).hasValue(90);
     }
 

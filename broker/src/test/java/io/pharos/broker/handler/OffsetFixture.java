@@ -3,6 +3,7 @@ package io.pharos.broker.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.client.ClientCalls;
 import io.pharos.broker.client.ClientSettings;
 import io.pharos.broker.client.Clients;
@@ -40,7 +41,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers of offsets and queues behind a dispatcher, over a table in a folder. All runs on the test's thread. */
-final class OffsetFixture implements Directory, Rates {
+final class OffsetFixture implements Directory, Rates, AutoCloseable {
     final ManualClock clock = new ManualClock();
     final ManualScheduler scheduler = new ManualScheduler(clock);
     final FakeQueues queues = new FakeQueues();
@@ -48,6 +49,7 @@ final class OffsetFixture implements Directory, Rates {
     final Set<String> groups = new TreeSet<>();
     final Map<String, Set<String>> online = new HashMap<>();
     final Offsets offsets;
+    final MasterLog log;
     final Clients clients = new Clients(
             ClientSettings.DEFAULT,
             clock,
@@ -70,6 +72,8 @@ final class OffsetFixture implements Directory, Rates {
     OffsetFixture(Path folder) throws IOException {
         LogLimiter noise = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
         offsets = Offsets.open(folder.resolve("consumerOffset.json"), FileOps.system(), queues, clock, Long.MAX_VALUE);
+        log = new MasterLog(folder.resolve("tables"), clock);
+        log.start(() -> log.attach(offsets));
         BrokerIdentity identity = new BrokerIdentity("c", "b", "10.0.0.1:10911");
         Reports reports = new Reports(offsets, queues, this, this, identity, clock);
         RequestTable.Builder table = RequestTable.builder();
@@ -86,6 +90,11 @@ final class OffsetFixture implements Directory, Rates {
                 .enter(table, admin);
         new StatsHandlers(statistics).enter(table, admin);
         dispatcher = new Dispatcher(table.build(), noise);
+    }
+
+    @Override
+    public void close() {
+        log.close();
     }
 
     private void lookUp(Runnable task) {

@@ -13,6 +13,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class QueueHandlersTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private OffsetFixture broker;
 
     @BeforeEach

@@ -7,14 +7,18 @@ import io.pharos.protocol.broker.ViewBrokerStatsData;
 import io.pharos.testkit.ManualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StatsHandlersTest {
 
+    @AutoClose
+    private OffsetFixture broker;
+
     @Test
     void whatWasCountedIsAnsweredInTheOriginalsShapeAndTheRestIsRefusedByName(@TempDir Path folder) throws Exception {
-        OffsetFixture broker = new OffsetFixture(folder);
+        broker = new OffsetFixture(folder);
         ManualScheduler scheduler = new ManualScheduler(broker.clock);
         Statistics statistics = broker.statistics;
         statistics.start(scheduler);

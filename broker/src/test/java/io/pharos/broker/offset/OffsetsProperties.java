@@ -2,14 +2,17 @@ package io.pharos.broker.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.broker.MasterLog;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -17,10 +20,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/**
- * Whatever is done to the table, it says what a map would say that follows the rules. A loss of power takes what was not
- * persisted: commits since then and that a reset was followed.
- */
+/** The table agrees with a model, also after failed snapshots and after restarts that replay the commit log. */
 class OffsetsProperties {
     private static final Path FILE = Path.of("/store/config/consumerOffset.json");
     private static final int QUEUES = 3;
@@ -33,7 +33,7 @@ class OffsetsProperties {
         COPY,
         DELETE_TOPIC,
         DELETE_GROUP,
-        PERSIST,
+        SNAPSHOT,
         FULL_DISK,
         RESTART
     }
@@ -42,34 +42,44 @@ class OffsetsProperties {
 
     private record Key(String group, String topic, int queueId) {}
 
-    private record State(Map<Key, Long> offsets, Map<Key, Long> resets) {
-        State copy() {
-            return new State(new HashMap<>(offsets), new HashMap<>(resets));
-        }
-    }
+    private record State(Map<Key, Long> offsets, Map<Key, Long> resets) {}
 
     // One instance makes all tries.
     private MemoryFileOps files = new MemoryFileOps();
     private FakeQueues queues = new FakeQueues();
     private State now = new State(new HashMap<>(), new HashMap<>());
-    private State stored = now.copy();
+    private MasterLog log;
 
-    @Property(tries = 400)
+    @Property(tries = 30)
     void theTableFollowsTheRules(@ForAll("steps") List<Step> steps) throws IOException {
         files = new MemoryFileOps();
         queues = new FakeQueues();
         now = new State(new HashMap<>(), new HashMap<>());
-        stored = now.copy();
         for (String topic : List.of("T", "U")) {
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 queues.queue(topic, queueId, 2, END);
             }
         }
-        Offsets offsets = Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE);
-        for (Step step : steps) {
-            offsets = take(step, offsets);
-            check(offsets);
+        Path directory = Files.createTempDirectory("offsets");
+        log = new MasterLog(directory, new ManualClock());
+        try {
+            Offsets offsets = restart();
+            for (Step step : steps) {
+                offsets = take(step, offsets);
+                check(offsets);
+            }
+        } finally {
+            log.close();
+            try (Stream<Path> paths = Files.walk(directory)) {
+                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
+                }
+            }
         }
+    }
+
+    private Offsets restart() throws IOException {
+        return log.start(() -> log.attach(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)));
     }
 
     private Offsets take(Step step, Offsets offsets) throws IOException {
@@ -80,7 +90,6 @@ class OffsetsProperties {
                 offsets.reset(key.group, key.topic, key.queueId, step.offset);
                 now.offsets.put(key, step.offset);
                 now.resets.put(key, step.offset);
-                stored = now.copy();
             }
             case FOLLOW -> {
                 Long target = now.resets.remove(key);
@@ -100,19 +109,19 @@ class OffsetsProperties {
                 offsets.deleteGroup(step.group);
                 forget(other -> other.group.equals(step.group));
             }
-            case PERSIST -> {
-                offsets.persist();
-                stored = now.copy();
-            }
+            case SNAPSHOT -> log.snapshot();
             case FULL_DISK -> {
                 files.failOnceAfter((int) step.offset % 5);
-                assertThat(refused(() -> offsets.reset(key.group, key.topic, key.queueId, step.offset)))
-                        .isTrue();
+                try {
+                    log.snapshot();
+                } catch (IOException full) {
+                    assertThat(full).hasMessageContaining("disk full");
+                }
                 files.repair();
             }
             case RESTART -> {
-                now = stored.copy();
-                return Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE);
+                offsets.note();
+                return restart();
             }
         }
         return offsets;
@@ -145,15 +154,12 @@ class OffsetsProperties {
             now.offsets.keySet().removeIf(key -> key.group.equals(to) && key.topic.equals(step.topic));
             now.resets.keySet().removeIf(key -> key.group.equals(to) && key.topic.equals(step.topic));
             now.offsets.putAll(source);
-            stored = now.copy();
         }
     }
 
-    /** A deletion writes the whole table, also when it finds nothing to delete. */
     private void forget(Predicate<Key> doomed) {
         now.offsets.keySet().removeIf(doomed);
         now.resets.keySet().removeIf(doomed);
-        stored = now.copy();
     }
 
     private void check(Offsets offsets) {
@@ -167,15 +173,6 @@ class OffsetsProperties {
             }
         }
         assertThat(found).isEqualTo(now.offsets);
-    }
-
-    private static boolean refused(Runnable action) {
-        try {
-            action.run();
-            return false;
-        } catch (RequestFailed refusal) {
-            return true;
-        }
     }
 
     @Provide

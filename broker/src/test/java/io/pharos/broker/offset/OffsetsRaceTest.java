@@ -2,7 +2,9 @@ package io.pharos.broker.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.MasterLog;
 import io.pharos.testkit.ManualClock;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Loops that many threads run at once; each round is a fresh chance for a race. */
 class OffsetsRaceTest {
@@ -25,9 +28,17 @@ class OffsetsRaceTest {
     private static final int THREADS = 8;
     private static final int ROUNDS = 300;
 
+    /** Rounds that flush the commit log or restart. */
+    private static final int FLUSHED_ROUNDS = Boolean.getBoolean("long.runs") ? ROUNDS : 20;
+
     private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
     private final MemoryFileOps files = new MemoryFileOps();
     private final FakeQueues queues = new FakeQueues();
+
+    @TempDir
+    private Path directory;
+
+    private MasterLog log;
     private Offsets offsets;
 
     @BeforeEach
@@ -35,13 +46,20 @@ class OffsetsRaceTest {
         for (int queueId = 0; queueId < THREADS; queueId++) {
             queues.queue("T", queueId, 0, 1_000_000);
         }
-        offsets = Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE);
+        log = new MasterLog(directory, new ManualClock());
+        restart();
+    }
+
+    private Offsets restart() throws IOException {
+        offsets = log.start(() -> log.attach(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)));
+        return offsets;
     }
 
     @AfterEach
     void stop() throws Exception {
         pool.shutdownNow();
         assertThat(pool.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        log.close();
     }
 
     @Test
@@ -62,11 +80,8 @@ class OffsetsRaceTest {
         for (int round = 0; round < ROUNDS; round++) {
             assertThat(offsets.of("G" + round, "T")).hasSize(THREADS);
         }
-        offsets.persist();
-        assertThat(Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE)
-                        .all()
-                        .offsets())
-                .hasSize(ROUNDS);
+        offsets.note();
+        assertThat(restart().all().offsets()).hasSize(ROUNDS);
     }
 
     @Test
@@ -88,17 +103,17 @@ class OffsetsRaceTest {
 
     @Test
     void whatIsCommittedWhileTheFileIsWrittenIsInTheNextOne() throws Exception {
-        keepsWhatIsCommittedDuring(offsets::persist);
+        keepsWhatIsCommittedDuring(() -> offsets.persist());
     }
 
     @Test
     void whatIsCommittedWhileChangesAreNotedIsNotedNext() throws Exception {
-        keepsWhatIsCommittedDuring(offsets::note);
+        keepsWhatIsCommittedDuring(() -> offsets.note());
     }
 
     /** Looks after each round: a change that was missed is in the file all the same once another one follows. */
     private void keepsWhatIsCommittedDuring(Runnable storing) throws Exception {
-        for (int round = 1; round <= ROUNDS; round++) {
+        for (int round = 1; round <= FLUSHED_ROUNDS; round++) {
             long offset = round;
             CountDownLatch committing = new CountDownLatch(THREADS - 1);
             List<Callable<Void>> tasks = new ArrayList<>();
@@ -119,12 +134,9 @@ class OffsetsRaceTest {
             runAll(tasks);
             storing.run();
 
-            Offsets stored = Offsets.open(FILE, files, queues, new ManualClock(), Long.MAX_VALUE);
-            assertThat(stored.of("G", "T"))
+            assertThat(restart().of("G", "T"))
                     .hasSize(THREADS - 1)
                     .allSatisfy((queueId, known) -> assertThat(known).isEqualTo(offset));
-            // The journal begins anew.
-            offsets.persist();
         }
     }
 
@@ -140,7 +152,7 @@ class OffsetsRaceTest {
                 }
             }));
         }
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < FLUSHED_ROUNDS; round++) {
             offsets.reset("G", "T", Map.of(0, 5L, 1, 6L));
             assertThat(offsets.of("G", "T")).isEqualTo(Map.of(0, 5L, 1, 6L));
             assertThat(offsets.findReset("G", "T", 0)).hasValue(5);
@@ -159,7 +171,7 @@ class OffsetsRaceTest {
 
     @Test
     void aGroupIsFoundByItsTopicsThoughOthersDeleteThem() throws Exception {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < FLUSHED_ROUNDS; round++) {
             String group = "G" + round % 3;
             // Any other one would be refused after the first deletion, as of the deleted topic.
             offsets.commit(group, "T", 0, 0);

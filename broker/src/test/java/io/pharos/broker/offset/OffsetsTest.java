@@ -3,42 +3,62 @@ package io.pharos.broker.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.protocol.broker.ConsumerOffsets;
+import io.pharos.broker.MasterLog;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.io.TempDir;
 
 class OffsetsTest {
     private static final Path FILE = Path.of("/store/config/consumerOffset.json");
-    private static final Path JOURNAL = Path.of("/store/config/consumerOffset.journal");
 
     private final MemoryFileOps files = new MemoryFileOps();
     private final FakeQueues queues = new FakeQueues();
     private final ManualClock clock = new ManualClock();
+
+    @TempDir
+    private Path directory;
+
+    private MasterLog log;
     private Offsets offsets;
 
     @BeforeEach
     void openEmpty() throws Exception {
         queues.queue("T", 0, 10, 100).queue("T", 1, 0, 0).queue("U", 0, 0, 50);
         clock.jumpWallTo(77);
-        offsets = open();
+        log = new MasterLog(directory, clock);
+        open();
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
     }
 
     private Offsets open() throws IOException {
-        return Offsets.open(FILE, files, queues, clock, Long.MAX_VALUE);
+        return open(Long.MAX_VALUE);
+    }
+
+    /** Restarts after a crash. */
+    private Offsets open(long maxOffsets) throws IOException {
+        offsets = log.start(() -> log.attach(Offsets.open(FILE, files, queues, clock, maxOffsets)));
+        return offsets;
+    }
+
+    /** Runs the broker's periodic work, which ends with a snapshot. */
+    private void snapshot() throws IOException {
+        offsets.maintain();
+        offsets.note();
+        log.snapshot();
     }
 
     @Test
@@ -57,7 +77,7 @@ class OffsetsTest {
 
     @Test
     void whereThereIsNoRoomForMoreThoseThatAreThereGoOn() throws Exception {
-        Offsets small = Offsets.open(FILE, files, queues, clock, 10);
+        Offsets small = open(10);
         small.commit("G", "T", 0, 20);
         small.pulled("H", "T", 0, 10, 30);
         assertThatThrownBy(() -> small.commit("I", "T", 0, 20))
@@ -71,12 +91,13 @@ class OffsetsTest {
         assertThat(small.findPulled("H", "T", 0)).hasValue(40);
 
         small.deleteGroup("H");
+        snapshot();
         assertThat(small.commit("I", "T", 0, 20)).isEqualTo(Commit.TAKEN);
     }
 
     @Test
     void allStatedOffsetsFitAlthoughTheirQueuesArePulledToo() throws Exception {
-        Offsets small = Offsets.open(FILE, files, queues, clock, 10);
+        Offsets small = open(10);
         for (int queueId = 0; queueId < 10; queueId++) {
             queues.queue("W", queueId, 0, 5);
             small.pulled("G" + queueId % 2, "W", queueId, 0, 5);
@@ -123,11 +144,11 @@ class OffsetsTest {
         assertThat(offsets.commit("G", "T", 0, 89)).isEqualTo(Commit.LOWER);
     }
 
-    private void commitBeyondWhatALossOfPowerLeaves() {
+    private void commitBeyondWhatALossOfPowerLeaves() throws IOException {
         offsets.commit("G", "T", 0, 100);
         offsets.commit("G", "U", 0, 50);
         offsets.reset("H", "T", 0, 99);
-        offsets.persist();
+        snapshot();
         queues.queue("T", 0, 10, 90).restart();
     }
 
@@ -141,7 +162,7 @@ class OffsetsTest {
         assertThat(again.findReset("H", "T", 0)).hasValue(90);
         assertThat(again.find("G", "T", 0)).as("new messages are not left out").hasValue(90);
         assertThat(again.of("G", "U")).isEqualTo(Map.of(0, 50L));
-        again.persist();
+        snapshot();
         assertThat(open().find("G", "T", 0)).hasValue(90);
     }
 
@@ -247,7 +268,7 @@ class OffsetsTest {
     }
 
     @Test
-    void whatGroupsHadOfADeletedTopicIsForgottenWithTheGroupAndAfterADay() {
+    void whatGroupsHadOfADeletedTopicIsForgottenWithTheGroupAndAfterADay() throws IOException {
         offsets.commit("G", "T", 0, 50);
         offsets.commit("H", "T", 0, 50);
         offsets.deleteTopic("T");
@@ -255,14 +276,14 @@ class OffsetsTest {
         assertThat(offsets.commit("G", "T", 0, 50)).isEqualTo(Commit.TAKEN);
 
         clock.advance(Duration.ofHours(25));
-        offsets.persist();
+        snapshot();
         assertThat(offsets.commit("H", "T", 0, 50)).isEqualTo(Commit.TAKEN);
     }
 
     @Test
     void aPushConsumerWhoWasFurtherThanTheTableIsSentBackToo() throws Exception {
         offsets.commit("G", "T", 0, 60);
-        offsets.persist();
+        snapshot();
         queues.queue("T", 0, 10, 90).restart();
         Offsets again = open();
         queues.queue("T", 0, 10, 200);
@@ -287,21 +308,21 @@ class OffsetsTest {
     @Test
     void theOffsetOfAGroupThatStaysAwayOverTwoStartsGoesBackToo() throws Exception {
         commitBeyondWhatALossOfPowerLeaves();
-        Offsets again = open();
+        open();
         queues.queue("T", 0, 10, 200);
         assertThat(queues.maxOffset("T", 0)).as("others use the queue").isEqualTo(200);
-        again.persist();
+        snapshot();
         queues.restart();
         assertThat(open().find("G", "T", 0)).hasValue(90);
     }
 
     @Test
     void theFileHasTheOriginalsShapeAndIsWrittenOnlyAfterAChange() throws Exception {
-        offsets.persist();
+        snapshot();
         assertThat(files.writes).isZero();
 
         offsets.commit("G", "T", 0, 12);
-        offsets.persist();
+        snapshot();
 
         assertThat(files.text(FILE))
                 .isEqualTo("{\"dataVersion\":{\"counter\":1,\"stateVersion\":0,\"timestamp\":77},"
@@ -310,103 +331,9 @@ class OffsetsTest {
         offsets.commit("G", "T", 0, 12);
         offsets.commit("G", "T", 0, 11);
         offsets.pulled("G", "T", 0, 0, 30);
-        offsets.persist();
+        snapshot();
         assertThat(files.writes).isEqualTo(writes);
         assertThat(open().find("G", "T", 0)).hasValue(12);
-    }
-
-    @Test
-    void whatWasNotedOutlivesTheProcessUntilTheTableHasIt() throws Exception {
-        offsets.commit("G", "T", 0, 12);
-        offsets.note();
-        assertThat(open().find("G", "T", 0)).hasValue(12);
-
-        offsets.persist();
-        offsets.reset("H", "T", 0, 30);
-        assertThat(files.list(JOURNAL)).as("the table has it").doesNotContain(JOURNAL);
-        offsets.commit("G", "T", 0, 13);
-        offsets.note();
-        offsets.followReset("H", "T", 0);
-        offsets.pulled("H", "T", 0, 30, 40);
-        offsets.commit("G", "T", 0, 14);
-        offsets.commit("H", "T", 0, 31);
-        offsets.note();
-
-        Offsets again = open();
-        assertThat(again.of("G", "T")).isEqualTo(Map.of(0, 14L));
-        assertThat(again.findReset("H", "T", 0)).isEmpty();
-        assertThat(again.find("H", "T", 0)).hasValue(31);
-        again.persist();
-        assertThat(open().find("H", "T", 0)).hasValue(31);
-    }
-
-    @Test
-    void aTornEndOfTheJournalCostsItselfAlone() throws Exception {
-        offsets.commit("G", "T", 0, 12);
-        offsets.note();
-        String first = files.text(JOURNAL);
-        offsets.commit("G", "T", 0, 13);
-        offsets.note();
-        String both = files.text(JOURNAL);
-        for (int length = first.length(); length < both.length(); length++) {
-            files.put(JOURNAL, both.substring(0, length));
-            Offsets again = open();
-            assertThat(again.find("G", "T", 0)).as("of %d bytes", length).hasValue(12);
-            again.commit("G", "T", 0, 14);
-            again.note();
-            assertThat(open().find("G", "T", 0)).hasValue(14);
-        }
-    }
-
-    @Test
-    void theJournalOfAnotherTableCountsForNothing() throws Exception {
-        offsets.commit("G", "T", 0, 12);
-        offsets.persist();
-        String table = files.text(FILE);
-        offsets.commit("G", "T", 0, 13);
-        offsets.note();
-
-        files.put(FILE, table.replace("{0:12}", "{0:99}"));
-
-        assertThat(open().find("G", "T", 0)).as("as the original left it").hasValue(99);
-    }
-
-    @Test
-    void whatCouldNotBeNotedIsNotedTheNextTime() throws Exception {
-        offsets.commit("G", "T", 0, 12);
-        files.failOnceAfter(0);
-        offsets.note();
-        assertThat(open().find("G", "T", 0)).isEmpty();
-
-        offsets.note();
-
-        assertThat(open().find("G", "T", 0)).hasValue(12);
-    }
-
-    @Test
-    void aFullJournalTakesNothingUntilItIsEmptied() throws Exception {
-        ConsumerOffsets change = offsets.all();
-        OffsetJournal journal = new OffsetJournal(FILE, files, 150);
-        assertThat(journal.append(7, change)).isTrue();
-        assertThat(journal.append(7, change)).isFalse();
-        List<ConsumerOffsets> loaded = new ArrayList<>();
-        journal.load(7, loaded::add);
-        assertThat(loaded).hasSize(1);
-        journal.clear();
-        assertThat(journal.append(7, change)).isTrue();
-    }
-
-    @Test
-    void entriesOfAJournalAreHandedOnOneByOneAsTheyNeedMoreMemoryThanTheFile() throws Exception {
-        OffsetJournal journal = new OffsetJournal(FILE, files, 1_000);
-        assertThat(journal.append(7, offsets.all())).isTrue();
-        byte[] broken = "7".getBytes(StandardCharsets.US_ASCII);
-        String numbers = String.format("%08x %08x ", 7, OffsetJournal.checksum(ByteBuffer.wrap(broken)));
-        files.append(JOURNAL, (numbers + "7\n").getBytes(StandardCharsets.US_ASCII));
-
-        List<ConsumerOffsets> loaded = new ArrayList<>();
-        assertThatThrownBy(() -> journal.load(7, loaded::add)).isInstanceOf(IllegalStateException.class);
-        assertThat(loaded).as("those before the one that cannot be read").hasSize(1);
     }
 
     @Test
@@ -438,7 +365,7 @@ class OffsetsTest {
     @Test
     void whenEveryCopyIsDamagedNoGroupIsTakenForNew() throws Exception {
         offsets.commit("G", "T", 0, 12);
-        offsets.persist();
+        snapshot();
         files.damageAll();
 
         for (int start = 0; start < 2; start++) {
@@ -453,7 +380,7 @@ class OffsetsTest {
     @Test
     void aDamagedFileIsReplacedByItsLastGeneration() throws Exception {
         offsets.commit("G", "T", 0, 12);
-        offsets.persist();
+        snapshot();
         files.put(FILE, "{\"offsetTable\":{\"T@G\":{0:");
 
         assertThat(open().find("G", "T", 0)).hasValue(12);
@@ -499,6 +426,7 @@ class OffsetsTest {
         offsets.pulled("G", "T", 0, 0, 95);
 
         offsets.reset("G", "T", 0, 30);
+        snapshot();
 
         assertThat(files.text(FILE))
                 .contains("\"offsetTable\":{\"T@G\":{0:30}},\"resetOffsetTable\":{\"T@G\":{\"0\":30}}");
@@ -512,7 +440,7 @@ class OffsetsTest {
         again.pulled("G", "T", 0, 30, 40);
         assertThat(again.findReset("G", "T", 0)).isEmpty();
         assertThat(again.commit("G", "T", 0, 31)).isEqualTo(Commit.TAKEN);
-        again.persist();
+        snapshot();
         assertThat(open().findReset("G", "T", 0)).isEmpty();
         assertThat(open().find("G", "T", 0)).hasValue(31);
     }
@@ -530,21 +458,31 @@ class OffsetsTest {
         assertThat(offsets.findReset("G", "T", 1)).hasValue(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void aResetThatCannotBeStoredIsRefusedAndChangesNothing(int goodOperations) throws Exception {
+    @Test
+    void loggedCommitsAndResetsSurviveACrashBeforeTheSnapshot() throws Exception {
+        offsets.commit("G", "T", 0, 12);
+        offsets.note();
+        offsets.reset("H", "T", 0, 30);
+
+        open();
+
+        assertThat(files.writes).isZero();
+        assertThat(offsets.find("G", "T", 0)).hasValue(12);
+        assertThat(offsets.findReset("H", "T", 0)).hasValue(30);
+    }
+
+    @Test
+    void aResetThatTheLogRefusesHasNoEffect() throws Exception {
         offsets.commit("G", "T", 0, 80);
-        offsets.persist();
-        files.failAfter(goodOperations);
+        offsets.note();
+        log.store().log().fence("no master");
 
         assertThatThrownBy(() -> offsets.reset("G", "T", 0, 30))
                 .isInstanceOf(RequestFailed.class)
-                .hasMessage("reset of group[G] topic[T] refused: it could not be stored, see the log of the broker;"
-                        + " nothing has changed");
+                .hasMessage("change not stored: no master");
 
         assertThat(offsets.find("G", "T", 0)).hasValue(80);
         assertThat(offsets.findReset("G", "T", 0)).isEmpty();
-        files.repair();
         assertThat(open().find("G", "T", 0)).hasValue(80);
     }
 
@@ -553,13 +491,13 @@ class OffsetsTest {
         offsets.commit("G", "T", 0, 80);
         files.failAfter(0);
 
-        assertThatThrownBy(offsets::persist)
-                .isInstanceOf(UncheckedIOException.class)
+        assertThatThrownBy(this::snapshot)
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining(FILE.toString())
                 .hasMessageContaining("disk full");
 
         files.repair();
-        offsets.persist();
+        snapshot();
         assertThat(open().find("G", "T", 0)).hasValue(80);
     }
 
@@ -568,6 +506,7 @@ class OffsetsTest {
         offsets.commit("G", "T", 0, 20);
         offsets.reset("H", "T", 0, 30);
         offsets.commit("G", "U", 0, 40);
+        snapshot();
 
         offsets.deleteTopic("T");
 
@@ -579,20 +518,15 @@ class OffsetsTest {
     }
 
     @Test
-    void aDeletionThatCouldNotBeWrittenIsNotForgotten() throws Exception {
+    void aRefusedDeletionRemovesTheOffsetsOfATopicButNotOfAGroup() throws Exception {
         offsets.commit("G", "T", 0, 20);
-        offsets.persist();
-        files.failAfter(0);
+        offsets.commit("G", "U", 0, 40);
+        log.store().log().fence("no master");
 
-        assertThatThrownBy(() -> offsets.deleteTopic("T")).isInstanceOf(UncheckedIOException.class);
-        assertThat(offsets.find("G", "T", 0)).isEmpty();
-        assertThatThrownBy(() -> offsets.deleteTopic("T"))
-                .as("once more, on the same disk")
-                .isInstanceOf(UncheckedIOException.class);
+        assertThatThrownBy(() -> offsets.deleteTopic("T")).isInstanceOf(RequestFailed.class);
+        assertThatThrownBy(() -> offsets.deleteGroup("G")).isInstanceOf(RequestFailed.class);
 
-        files.repair();
-        offsets.deleteTopic("T");
-        assertThat(open().find("G", "T", 0)).isEmpty();
+        assertThat(offsets.topicsOf("G")).containsExactly("U");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.pharos.broker.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.base.FileOps;
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.offset.MemoryFileOps;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.frame.RequestFailed;
@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,16 +32,33 @@ class TopicsTest {
     private final MemoryFileOps files = new MemoryFileOps();
     private final ManualClock clock = new ManualClock();
     private final List<String> told = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    private MasterLog log;
     private Topics topics;
 
     @BeforeEach
     void openEmpty() throws IOException {
-        topics = open(true);
-        topics.onChange(told::add);
+        log = new MasterLog(directory, clock);
+        open(true);
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
     }
 
     private Topics open(boolean autoCreate) throws IOException {
-        return Topics.open(FILE, new TopicSettings("c", "b", autoCreate, 8, true, false, "TRACE", 18), files, clock);
+        return open(new TopicSettings("c", "b", autoCreate, 8, true, false, "TRACE", 18), TableQuota.UNLIMITED);
+    }
+
+    /** Restarts after a crash. */
+    private Topics open(TopicSettings settings, TableQuota quota) throws IOException {
+        topics = log.start(() -> log.attach(Topics.open(FILE, settings, files, clock, quota)));
+        topics.onChange(told::add);
+        return topics;
     }
 
     private static TopicConfig topic(String name, int queues) {
@@ -82,7 +100,7 @@ class TopicsTest {
     @Test
     void theSettingsOfALaterStartHoldForTheTopicsThatTheyAreAbout() throws IOException {
         TopicSettings others = new TopicSettings("c", "b", true, 16, false, true, "TRACE", 18);
-        Topics later = Topics.open(FILE, others, files, clock);
+        Topics later = open(others, TableQuota.UNLIMITED);
         assertThat(later.createForSend("A", "TBW102", 100)).isEqualTo(topic("A", 16));
         assertThat(later.find("c")).extracting(TopicConfig::permission).isEqualTo(1);
         assertThat(later.find("b")).extracting(TopicConfig::permission).isEqualTo(7);
@@ -92,7 +110,7 @@ class TopicsTest {
     void eachDelayLevelThatThereEverWasHasAQueue() throws IOException {
         for (int levels : List.of(20, 5)) {
             TopicSettings others = new TopicSettings("c", "b", true, 8, true, false, "TRACE", levels);
-            assertThat(Topics.open(FILE, others, files, clock).writeQueues("SCHEDULE_TOPIC_XXXX"))
+            assertThat(open(others, TableQuota.UNLIMITED).writeQueues("SCHEDULE_TOPIC_XXXX"))
                     .isEqualTo(20);
         }
     }
@@ -103,22 +121,18 @@ class TopicsTest {
     }
 
     @Test
-    void aChangeIsOnTheDiskWhenItIsAnnounced() throws IOException {
-        List<Boolean> stored = new ArrayList<>();
-        topics.onChange(name -> stored.add(files.text(FILE).contains("\"topicName\":\"T\"")));
-
+    void aChangeIsAnnouncedOnceAndSurvivesACrashBeforeTheSnapshot() throws IOException {
         topics.put(topic("T", 4));
-
-        assertThat(told).containsExactly("T");
-        assertThat(open(true).find("T")).isEqualTo(topic("T", 4));
         long version = topics.table().dataVersion().counter();
         topics.put(topic("T", 4));
+
         assertThat(topics.table().dataVersion().counter()).isEqualTo(version);
         assertThat(told).containsExactly("T");
+        assertThat(open(true).find("T")).isEqualTo(topic("T", 4));
+        assertThat(files.text(FILE)).doesNotContain("\"topicName\":\"T\"");
         assertThat(topics.delete("T")).isEqualTo(topic("T", 4));
-        assertThat(topics.delete("T")).isNull();
         assertThat(told).containsExactly("T", "T");
-        assertThat(stored).containsExactly(true, false);
+        assertThat(topics.delete("T")).isNull();
         assertThat(open(true).find("T")).isNull();
     }
 
@@ -163,7 +177,7 @@ class TopicsTest {
     void whoMayNotCreateATopicHearsSoWhileAnotherIsWritten() throws IOException {
         Topics closed = open(false);
         AtomicInteger refused = new AtomicInteger();
-        files.whileWriting = () -> {
+        closed.onChange(name -> {
             CompletableFuture<TopicConfig> sender =
                     CompletableFuture.supplyAsync(() -> closed.createForSend("A", "TBW102", 4));
             assertThat(sender)
@@ -171,7 +185,7 @@ class TopicsTest {
                     .withThrowableThat()
                     .withMessageContaining("topic[A] not exist");
             refused.incrementAndGet();
-        };
+        });
 
         closed.put(topic("T", 4));
 
@@ -231,33 +245,36 @@ class TopicsTest {
     }
 
     @Test
-    void aDiskThatRefusesLeavesEverythingAsItWas() throws IOException {
+    void aChangeThatTheLogRefusesHasNoEffect() throws IOException {
         topics.put(topic("T", 4));
+        Map<String, TopicConfig> before = topics.all();
         told.clear();
-        for (int step = 0; step < 8; step++) {
-            files.failAfter(step);
-            assertRefused(
-                    () -> topics.put(topic("T", 9)),
-                    1,
-                    "topic[T] not changed: it could not be stored, see the broker's log");
-            assertRefused(
-                    () -> topics.createForSend("New", "TBW102", 1),
-                    1,
-                    "topic[New] not changed: it could not be stored, see the broker's log");
-            assertRefused(
-                    () -> topics.delete("T"), 1, "topic[T] not changed: it could not be stored, see the broker's log");
-            files.repair();
-            assertThat(topics.find("T")).isEqualTo(topic("T", 4));
-            assertThat(open(true).all()).isEqualTo(topics.all());
-        }
+        log.store().log().fence("no master");
+
+        assertRefused(() -> topics.put(topic("T", 9)), 14, "change not stored: no master");
+        assertRefused(() -> topics.createForSend("New", "TBW102", 1), 14, "change not stored: no master");
+        assertRefused(() -> topics.delete("T"), 14, "change not stored: no master");
+
         assertThat(told).isEmpty();
-        topics.put(topic("T", 9));
-        assertThat(open(true).find("T")).isEqualTo(topic("T", 9));
+        assertThat(topics.all()).isEqualTo(before);
+        assertThat(open(true).all()).isEqualTo(before);
+    }
+
+    @Test
+    void aFailedSnapshotLosesNoChange() throws IOException {
+        for (int step = 0; step < 6; step++) {
+            topics.put(topic("T", step + 1));
+            files.failAfter(step);
+            assertThatThrownBy(log::snapshot).isInstanceOf(IOException.class);
+            files.repair();
+            assertThat(open(true).find("T")).isEqualTo(topic("T", step + 1));
+        }
     }
 
     @Test
     void aDamagedFileGivesWayToItsLastGoodGeneration() throws IOException {
         topics.put(topic("T", 4));
+        log.snapshot();
         files.put(FILE, "{\"topicConfigTable\":{\"T\":");
 
         assertThat(open(true).find("T")).isEqualTo(topic("T", 4));
@@ -312,6 +329,7 @@ class TopicsTest {
         assertThat(taken.find("Old")).isEqualTo(topic("Old", 16));
         taken.put(topic("Orders", 5));
         taken.delete("Old");
+        log.snapshot();
         assertThat(files.text(FILE))
                 .contains("\"topicName\":\"Orders\",\"topicSysFlag\":0,\"writeQueueNums\":5,\"tier\":{\"days\":[1,2]}}")
                 .contains("\"attributes\":{\"message.type\":\"MIXED\"}")
@@ -328,21 +346,21 @@ class TopicsTest {
         for (int i = 0; i < 64; i++) {
             assertThat(created.get(i)).isEqualTo(topics.find("T" + i % 4));
         }
-        assertThat(open(true).all()).isEqualTo(topics.all());
+        Map<String, TopicConfig> before = topics.all();
+        assertThat(open(true).all()).isEqualTo(before);
     }
 
     @Test
-    void theHeapLimitRefusesNewTopicsButNoChanges(@TempDir Path folder) throws Exception {
+    void theHeapLimitRefusesNewTopicsButNoChanges() throws Exception {
         TopicSettings settings = new TopicSettings("c", "b", true, 8, true, true, "", 18);
-        Path file = folder.resolve("limited.json");
-        int max = Topics.open(file, settings, FileOps.system(), clock).all().size() + 1;
-        Topics limited = Topics.open(file, settings, FileOps.system(), clock, new TableQuota(max));
+        int max = open(settings, TableQuota.UNLIMITED).all().size() + 1;
+        Topics limited = open(settings, new TableQuota(max));
 
         assertThatThrownBy(() -> limited.put(topic("L".repeat(65), 1))).hasMessageContaining("PHAROS_HEAP");
         limited.put(topic("T", 1));
         assertThatThrownBy(() -> limited.createForSend("U", "", 1)).hasMessageContaining("its heap allows " + max);
 
-        Topics overfull = Topics.open(file, settings, FileOps.system(), clock, new TableQuota(1));
+        Topics overfull = open(settings, new TableQuota(1));
         overfull.put(topic("T", 2));
         assertThat(overfull.writeQueues("T")).isEqualTo(2);
     }

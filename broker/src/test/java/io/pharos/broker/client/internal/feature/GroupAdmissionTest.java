@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,9 +36,12 @@ class GroupAdmissionTest {
         return List.of(groups).stream().map(GroupFixture::member).toList();
     }
 
+    @AutoClose
+    private GroupFixture broker;
+
     @Test
     void aNewGroupIsCreatedWithTheTopicOfItsRetries() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         broker.groups.put(
@@ -62,7 +66,7 @@ class GroupAdmissionTest {
 
     @Test
     void whatManyConsumersWantAtOnceIsWrittenOnce() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         long topics = broker.topics.table().dataVersion().counter();
@@ -83,7 +87,7 @@ class GroupAdmissionTest {
 
     @Test
     void oneHostCannotUseUpTheGroupsThatThereMayBe() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         for (int i = 0; i < 25; i++) {
@@ -97,7 +101,7 @@ class GroupAdmissionTest {
 
     @Test
     void aGroupIsOneOfAHostsShareHoweverManyConsumersComeWithIt() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         for (int i = 0; i < 30_000; i++) {
@@ -113,7 +117,7 @@ class GroupAdmissionTest {
 
     @Test
     void whatAFullPoolRefusesIsNotCreatedWithWhatComesNext() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         boolean[] full = {true};
         GroupAdmission admission = new GroupAdmission(
                 broker.groups,
@@ -145,7 +149,7 @@ class GroupAdmissionTest {
 
     @Test
     void nobodyMayConsumeInAGroupThatIsNotThereWhereNoneIsCreated() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, false);
+        broker = new GroupFixture(folder, false);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
         broker.groups.put(GroupConfig.of("there"));
@@ -157,7 +161,7 @@ class GroupAdmissionTest {
 
     @Test
     void aNameThatIsNoneIsRefused() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
                 broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
 
@@ -169,7 +173,7 @@ class GroupAdmissionTest {
 
     @Test
     void theDirectoryKnowsTopicsGroupsAndWhatMembersSubscribeTogether() throws IOException {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         KnownNames names = new KnownNames(broker.topics, broker.groups, broker.clients, broker.groups::contains);
         broker.groups.put(GroupConfig.of("g"));
         broker.join(1, GroupFixture.member("g", Subscription.toTags("t1", "*", 1)), 0, false);
@@ -186,7 +190,7 @@ class GroupAdmissionTest {
 
     @Test
     void theFirstHeartbeatWaitsUntilTheRetryTopicIsRegistered() throws Exception {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         CompletableFuture<@Nullable Void> registered = new CompletableFuture<>();
         GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, Runnable::run, () -> registered);
 

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,10 @@ class GroupRulesTest {
     private Path folder;
 
     private final List<Runnable> later = new ArrayList<>();
+
+    @AutoClose
     private GroupFixture broker;
+
     private GroupRules rules;
 
     @BeforeEach
@@ -142,6 +146,7 @@ class GroupRulesTest {
                         RequestFailed.class,
                         refused -> assertThat(refused.code()).isEqualTo(26))
                 .hasMessageContaining("../../x");
+        broker.close();
         open(false);
         assertThatThrownBy(() -> rules.rightsOf("new", "t"))
                 .isInstanceOfSatisfying(

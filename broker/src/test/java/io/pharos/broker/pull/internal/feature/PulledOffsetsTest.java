@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
 import io.pharos.broker.GroupFixture;
+import io.pharos.broker.MasterLog;
 import io.pharos.broker.client.StuckQueues;
 import io.pharos.broker.offset.FakeQueues;
 import io.pharos.broker.offset.Offsets;
@@ -11,6 +12,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.remoting.LogLimiter;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,13 +20,20 @@ class PulledOffsetsTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
+    private MasterLog log;
+
+    @AutoClose
+    private GroupFixture broker;
+
     @Test
     void nothingIsKeptOfGroupsThatAreNotThere() throws Exception {
-        GroupFixture broker = new GroupFixture(folder, true);
+        broker = new GroupFixture(folder, true);
         broker.groups.put(GroupConfig.of("there"));
         FakeQueues queues = new FakeQueues().queue("T", 0, 0, 100);
-        Offsets offsets =
-                Offsets.open(folder.resolve("offsets.json"), FileOps.system(), queues, broker.clock, Long.MAX_VALUE);
+        log = new MasterLog(folder.resolve("offsets"), broker.clock);
+        Offsets offsets = log.start(() -> log.attach(
+                Offsets.open(folder.resolve("offsets.json"), FileOps.system(), queues, broker.clock, Long.MAX_VALUE)));
         StuckQueues stuck = new StuckQueues(
                 broker.clients,
                 1_000,
