@@ -54,6 +54,17 @@ class FaultyClusterTest {
     }
 
     @Test
+    void undrainLiftsAFenceWithoutChangingASetting(@TempDir Path store) throws Exception {
+        cluster.startBroker("fenced", "storePathRootDir=" + store);
+        cluster.ok("fence set fenced -y");
+
+        cluster.ok("undrain fenced");
+
+        assertThat(cluster.ok("fence list")).doesNotContain("fenced");
+        assertThat(store.resolve("config")).isDirectoryNotContaining("glob:**/live*");
+    }
+
+    @Test
     void unreachableBrokerMakesResultsPartial() throws Exception {
         cluster.registerUnreachableBroker("ghost");
         assertThat(cluster.fails("topic create orders")).contains("broker-a ok created", "ghost FAILED");

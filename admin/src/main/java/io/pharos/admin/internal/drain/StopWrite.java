@@ -66,14 +66,16 @@ public final class StopWrite {
     public List<Outcome> resume() {
         // The broker goes first, so that no producer is routed to a broker that rejects it.
         int permission = broker.permission();
-        if (Permissions.canWrite(permission)
-                && new Discovery(client)
-                        .nameServersStopping(broker).stream()
-                                .anyMatch(address -> fences.fencesOf(address).isEmpty())) {
+        // A needless update would raise the group's feature level, or be refused while a replica is too old.
+        if (!Permissions.canWrite(permission)) {
+            setPermission(permission | Permission.WRITE);
+        } else if (new Discovery(client)
+                .nameServersStopping(broker).stream()
+                        .anyMatch(address -> fences.fencesOf(address).isEmpty())) {
             // On Apache RocketMQ's name server, only a changed registration restores each topic's own permission.
             stopAtBroker();
+            setPermission(permission);
         }
-        setPermission(permission | Permission.WRITE);
         List<Outcome> outcomes = new ArrayList<>(List.of(new Outcome(broker.name(), true, "accepts writes")));
         outcomes.addAll(client.apply(broker.ref().slaves(), this::resumeSlave));
         outcomes.addAll(client.apply(client.nameServers(), address -> {
