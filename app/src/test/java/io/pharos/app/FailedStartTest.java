@@ -139,7 +139,7 @@ class FailedStartTest {
         "--listen, 99999, 'listenPort=[99999] in command line: it must be a whole number from 0 to 65535'",
         "--listen, 127.0.0.1:http, 'listenPort=[http] in command line: it must be a whole number from 0 to 65535'",
         "--set, waitSecondsForService=-1, 'waitSecondsForService=[-1] in command line: it must be a whole number'",
-        "--set, clusterTest=true, 'clusterTest=true: the original'",
+        "--set, clusterTest=true, 'clusterTest=true: Apache RocketMQ'",
         "--set, tls.server.mode=maybe, 'tls.server.mode=[maybe] in command line: it must be one of disabled, perm'",
         "--set, writeBufferLowWaterMark=9, 'writeBufferLowWaterMark is above writeBufferHighWaterMark'"
     })
