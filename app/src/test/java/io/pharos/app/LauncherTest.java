@@ -36,7 +36,7 @@ class LauncherTest {
         Process process = run(Map.of("PHAROS_LOG_DIR", file.toString()));
 
         assertThat(process.inputReader().readLine())
-                .startsWith("pharos: PHAROS_LOG_DIR=" + file + " is no folder that can be written to; ");
+                .startsWith("pharos: PHAROS_LOG_DIR=" + file + " is not a writable directory; ");
         assertThat(process.inputReader().readLine()).isNull();
         assertThat(process.waitFor()).isEqualTo(1);
     }
