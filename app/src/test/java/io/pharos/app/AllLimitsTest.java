@@ -87,7 +87,7 @@ class AllLimitsTest {
             assertThat(all(LEASED, n -> send(n % 4, Map.of()))).isNull();
             Map<String, String> refusals = fill(tables());
 
-            assertThat(refusals.remove("pulls")).contains("too many pulls wait");
+            assertThat(refusals.remove("pulls")).contains("too many long polls");
             assertThat(refusals.values()).as("%s", refusals).allMatch(remark -> remark.contains("memory budget"));
             assertThat(call(send(0, Map.of())).join().code()).isZero();
             broker.kill();

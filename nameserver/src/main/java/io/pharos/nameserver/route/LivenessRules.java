@@ -156,7 +156,7 @@ final class LivenessRules {
             distrusting = true;
             distrustSinceNanos = nowNanos;
             LOG.warn(
-                    "many brokers unresponsive at once, this name server may be isolated; all routes"
+                    "many brokers unresponsive at once, this name server may be isolated, all routes"
                             + " kept silent=[{}] of=[{}]",
                     silent,
                     all);
@@ -166,7 +166,7 @@ final class LivenessRules {
             distrusting = false;
             believing = true;
             LOG.warn(
-                    "many brokers still unresponsive while others respond; they are treated as failed"
+                    "many brokers still unresponsive while others respond, they are treated as failed"
                             + " silent=[{}] of=[{}]",
                     silent,
                     all);

@@ -213,7 +213,7 @@ final class RouteTable {
         }
         if (state.room().isExceeded()) {
             LOG.warn(
-                    "restored routes use all memory for topics and brokers; raise PHAROS_HEAP bytes=[{}]",
+                    "restored routes leave no room for further topics and brokers bytes=[{}] remedy=[raise PHAROS_HEAP]",
                     state.view().registeredBytes());
         }
     }
