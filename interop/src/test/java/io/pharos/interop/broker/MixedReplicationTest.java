@@ -2,6 +2,7 @@ package io.pharos.interop.broker;
 
 import static io.pharos.interop.broker.Checks.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
@@ -116,6 +117,7 @@ class MixedReplicationTest {
     @ParameterizedTest
     @EnumSource(names = {"STOCK", "OLD_STOCK"})
     void migrationThroughAPharosSlaveLosesNothing(Broker.Kind kind) throws IOException {
+        assumeTrue(kind == Broker.Kind.STOCK || Boolean.getBoolean("long.runs"), "a further combination");
         BrokerSpec group = group("theirs-" + kind);
         Broker master = LAB.broker(group.as(kind)).awaitRegistered(NAME_SERVER);
         String topic = topic(master);

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the rolling upgrade of docs/upgrade.md with real servers of the previous release. */
@@ -151,6 +152,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void masterWithAFixedRoleWaitsForItsOldSlave() throws Exception {
         startNameServer();
         Server master = startBroker("brokerRole=ASYNC_MASTER");

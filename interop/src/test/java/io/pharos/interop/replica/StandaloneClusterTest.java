@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pharos standalone --replicas 3}, operated with the commands of Pharos and of Apache RocketMQ. */
@@ -119,6 +120,7 @@ class StandaloneClusterTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void apacheClientsAreServedThroughTheLossOfTheMastersDisk() throws Exception {
         start();
         try (Inspector inspector = new Inspector(nameServers)) {

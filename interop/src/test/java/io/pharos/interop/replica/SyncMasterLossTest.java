@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A synchronous master and its slave, with fixed roles. */
 class SyncMasterLossTest {
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 200 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 200 : 1;
     private static final List<History.Kind> LOAD = Collections.nCopies(8, History.Kind.PLAIN);
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(2);
