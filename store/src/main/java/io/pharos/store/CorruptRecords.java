@@ -53,15 +53,19 @@ final class CorruptRecords {
     /**
      * A reader found no intact record at an offset.
      *
+     * @return false if the record is not corrupt now. It may have been repaired meanwhile, so the reader must read it again
+     *     before it skips the message.
      * @throws CorruptRecordException if the reader must wait for a repair
      */
-    void report(long offset) throws IOException {
-        if (find(offset, offset + 1) && replicated) {
+    boolean report(long offset) throws IOException {
+        boolean found = find(offset, offset + 1);
+        if (found && replicated) {
             throw new CorruptRecordException(
                     offset,
                     "the record at offset " + offset
                             + " of the commit log is corrupt and is being repaired from another replica; try again");
         }
+        return found;
     }
 
     boolean find(long from, long to) throws IOException {

@@ -182,7 +182,7 @@ final class QueueReader {
                 + "; restart the broker to rebuild the queue from the whole commit log");
     }
 
-    /** Adds the record of an entry when it is the one that the entry means, and whole as far as the disk was asked for it. */
+    /** Adds the record of an entry, unless it is corrupt or the filter rejects it. */
     private boolean add(Found found, QueueKey queue, Entries entries, int i, @Nullable RecordFilter filter)
             throws IOException {
         long physical = entries.physical(i);
@@ -191,22 +191,17 @@ final class QueueReader {
         if (segment == null || (!held && !segment.retain())) {
             return false;
         }
-        boolean fromDisk = mayBeOnDisk(physical);
         boolean added = false;
         try {
-            boolean isReadable = !fromDisk || segment.load(segment.index(physical), entries.size(i));
-            MessageRecord record = isReadable ? CommitLog.recordAt(segment, physical) : null;
-            if (record != null
-                    && record.size() == entries.size(i)
-                    && record.queueOffset() == entries.offset(i)
-                    && (!fromDisk || record.bodyIsIntact())) {
-                if (filter == null || filter.accepts(record)) {
-                    found.add(segment, physical, record.size());
-                    added = true;
-                }
-            } else {
-                corrupt.report(physical);
+            MessageRecord record = intactRecord(segment, entries, i);
+            if (record == null && !corrupt.report(physical)) {
+                record = intactRecord(segment, entries, i);
+            }
+            if (record == null) {
                 damaged.met(queue, entries.offset(i), physical);
+            } else if (filter == null || filter.accepts(record)) {
+                found.add(segment, physical, record.size());
+                added = true;
             }
         } finally {
             if (!added && !held) {
@@ -214,6 +209,21 @@ final class QueueReader {
             }
         }
         return added;
+    }
+
+    /**
+     * The record of an entry; null if it is corrupt. Recent records are checked too, because the kernel may have evicted any
+     * page and read it from the disk again.
+     */
+    private @Nullable MessageRecord intactRecord(Segment segment, Entries entries, int i) throws IOException {
+        long physical = entries.physical(i);
+        boolean isReadable = !mayBeOnDisk(physical) || segment.load(segment.index(physical), entries.size(i));
+        MessageRecord record = isReadable ? CommitLog.recordAt(segment, physical) : null;
+        boolean isIntact = record != null
+                && record.size() == entries.size(i)
+                && record.queueOffset() == entries.offset(i)
+                && record.bodyIsIntact();
+        return isIntact ? record : null;
     }
 
     /** Store time of the message at an offset, milliseconds since 1970; -1 when there is none. */
@@ -277,11 +287,12 @@ final class QueueReader {
                         return Optional.of(record.copy());
                     }
                     try {
-                        corrupt.report(physical);
+                        return corrupt.report(physical) || !record.bodyIsIntact()
+                                ? Optional.empty()
+                                : Optional.of(record.copy());
                     } catch (IOException failure) {
                         throw new UncheckedIOException(failure);
                     }
-                    return Optional.empty();
                 },
                 Optional.empty());
     }
