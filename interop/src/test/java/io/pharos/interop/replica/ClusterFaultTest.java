@@ -65,8 +65,24 @@ class ClusterFaultTest {
                 }
             }
         } catch (Exception | AssertionError failure) {
-            throw new AssertionError("failed with -Dseed=" + SEED + " after " + done, failure);
+            throw new AssertionError(
+                    "failed with -Dseed=" + SEED + " after " + done + ": " + describe(failure), failure);
         }
+    }
+
+    /** The failure and its root cause in one line, because a build's summary shows no more. */
+    private static String describe(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String place = Stream.of(failure.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith(ClusterFaultTest.class.getPackageName()))
+                .findFirst()
+                .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
+                .orElse("");
+        String text = failure + place + (root.equals(failure) ? "" : " caused by " + root);
+        return text.replaceAll("\\s+", " ");
     }
 
     /** Every possible fault occurs once before any occurs again. */

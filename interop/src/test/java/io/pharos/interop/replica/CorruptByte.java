@@ -25,7 +25,8 @@ enum CorruptByte implements Fault {
     public void run(Scene scene) throws IOException {
         Machine victim = scene.victim();
         Inspector inspector = scene.cluster().inspector;
-        List<MessageRecord> records = new ArrayList<>(inspector.records(victim.address(), Inspector.TOPIC));
+        List<MessageRecord> records = new ArrayList<>(Inspector.eventually("the records")
+                .until(() -> inspector.records(victim.address(), Inspector.TOPIC), all -> !all.isEmpty()));
         records.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
         double age = this == CORRUPT_KILLED_REPLICA ? 0 : scene.random().nextDouble();
         MessageRecord record = records.get((int) ((1 - age) * (records.size() - 1)));
