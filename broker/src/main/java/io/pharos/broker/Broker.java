@@ -7,6 +7,7 @@ import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.client.internal.feature.MembershipFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.dedup.internal.feature.DedupFeature;
 import io.pharos.broker.delay.internal.feature.DelaysFeature;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
@@ -156,7 +157,9 @@ public final class Broker implements AutoCloseable {
         var timers = features.add(new TimersFeature(context, storage, topics, threads.lookups()));
         var transactions = features.add(new TransactionsFeature(
                 context, storage, topics, offsets, registry, timers.timers(), threads.lookups()));
+        var dedup = features.add(new DedupFeature(context, storage, topics, transactions, threads.lookups()));
         var send = features.add(new SendFeature(context, store, topics, clients, transactions, timers, stats));
+        send.deduplicateBy(dedup.deduplicator());
         var frontEnds = features.add(new FrontEndFeature(
                 context, topics, groups, registry, nameServers, access, listening, threads.metrics()));
         var popThreads =

@@ -1,5 +1,7 @@
 package io.pharos.store;
 
+import io.pharos.protocol.message.MessageRecord;
+
 /** Where messages went that were stored together. Immutable. */
 public final class Appended {
     private final long[] physicalOffsets;
@@ -14,6 +16,15 @@ public final class Appended {
         this.queueOffset = queueOffset;
         this.storeMillis = storeMillis;
         this.outcome = outcome;
+    }
+
+    static Appended of(MessageRecord record, Outcome outcome) {
+        return new Appended(
+                new long[] {record.physicalOffset()},
+                record.queueOffset(),
+                record.storeMillis(),
+                record.size(),
+                outcome);
     }
 
     /** Total size of the records in the commit log. */

@@ -260,6 +260,11 @@ public final class MessageStore implements AutoCloseable {
         return writer.append(List.of(encoder(message)), true, true);
     }
 
+    /** The result of a readable record's append, with the state of its replication as it is now. */
+    public Appended resultOf(MessageRecord record) {
+        return Appended.of(record, writer.tracker().outcomeAt(record.physicalOffset() + record.size()));
+    }
+
     private RecordEncoder encoder(Message message) {
         RecordEncoder encoder = RecordEncoder.of(message, settings.storeHost(), settings.delays());
         String problem = encoder.problem(settings.longestRecord());

@@ -93,6 +93,16 @@ final class OffsetTracker {
         return pending.future;
     }
 
+    /** What an append that ends at a readable offset would report now. */
+    synchronized Appended.Outcome outcomeAt(long end) {
+        if (policy == AckPolicy.LOCAL || policy == AckPolicy.CONFIRMED || end <= replicated) {
+            return Appended.Outcome.COMPLETE;
+        }
+        return policy == AckPolicy.REPLICAS_MISSING
+                ? Appended.Outcome.REPLICA_MISSING
+                : Appended.Outcome.REPLICA_TIMEOUT;
+    }
+
     /** The page cache has the log up to an offset; a synchronous flush follows. */
     void writtenTo(long offset) {
         pollTo(awaitingWrite, offset).forEach(pending -> pending.future.complete(pending.result));

@@ -439,6 +439,13 @@ public final class BrokerKeys {
             false,
             Use.START,
             "Opens an Apache RocketMQ store although it holds topics or pending messages that Pharos cannot deliver.");
+    public static final ConfigKey<Long> DEDUP_MAX_IDS = number(
+            "dedupMaxIds",
+            100_000_000,
+            1,
+            1_000_000_000,
+            Use.LIVE,
+            "Message ids that all deduplication windows may hold; further new ids are refused.");
     public static final ConfigKey<Long> STUCK_QUEUE_SECONDS = number(
             "stuckQueueSeconds",
             60,

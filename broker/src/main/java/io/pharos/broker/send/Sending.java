@@ -1,11 +1,16 @@
 package io.pharos.broker.send;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.dedup.internal.Deduplicator;
+import io.pharos.broker.dedup.internal.Original;
 import io.pharos.broker.send.internal.Deferral;
 import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.takeover.internal.BatchTopics;
+import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
@@ -52,6 +57,7 @@ public final class Sending {
     private final SendObserver observer;
     private final HostShares newTopics;
     private volatile @Nullable Deferral deferral;
+    private volatile @Nullable Deduplicator deduplicator;
 
     /** Stores into a store. */
     public Sending(
@@ -104,6 +110,11 @@ public final class Sending {
     /** Accepts transactional and timed messages from now on. */
     public void deferTo(Deferral target) {
         deferral = target;
+    }
+
+    /** Honors the deduplication windows of topics from now on. Not part of the public API. */
+    public void deduplicateBy(Deduplicator target) {
+        deduplicator = target;
     }
 
     /** The broker as message ids say it. */
@@ -176,15 +187,50 @@ public final class Sending {
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         String uniqueKey = Objects.requireNonNull(key == null ? added : key);
         if (!isBack) {
-            return isHalf(request.properties(), request.sysFlag())
-                    ? prepare(message, uniqueKey, request, wait)
-                    : append(message, uniqueKey, request, wait);
+            return storeOnce(message, uniqueKey, request, topic, wait);
         }
         String name = message.topic();
         return append(message, uniqueKey, request, wait).thenApply(reply -> {
             retrying.stored(request, name);
             return reply;
         });
+    }
+
+    private CompletionStage<Reply> storeOnce(
+            Message message, String uniqueKey, SendMessage request, TopicConfig topic, boolean wait) {
+        boolean isHalf = isHalf(request.properties(), request.sysFlag());
+        long window = windowFor(request, topic);
+        // A cancellation may have the unique key of the timer that it names.
+        if (window == 0 || Timers.isCancellation(message)) {
+            return isHalf ? prepare(message, uniqueKey, request, wait) : append(message, uniqueKey, request, wait);
+        }
+        return Objects.requireNonNull(deduplicator).admit(List.of(message), window, isHalf, verdict -> {
+            Original first = verdict.original(0);
+            if (first != null) {
+                String handle = first.dueMillis() == 0 || first.uniqueKey() == null
+                        ? null
+                        : deferral("timed")
+                                .recallHandle(topic.name(), first.uniqueKey(), first.dueMillis(), first.appended());
+                return CompletableFuture.completedFuture(new DedupReplies(settings, window).repeated(first, handle));
+            }
+            Message marked = verdict.fresh().get(0);
+            return (isHalf ? prepare(marked, uniqueKey, request, wait) : append(marked, uniqueKey, request, wait))
+                    .thenApply(new DedupReplies(settings, window)::fresh);
+        });
+    }
+
+    /** In milliseconds; 0 if the request is not deduplicated. */
+    private long windowFor(SendMessage request, TopicConfig topic) {
+        long window = Deduplication.windowOf(topic);
+        return window == 0 || deduplicator == null || Deduplication.TOOLS_GROUP.equals(request.producerGroup())
+                ? 0
+                : window;
+    }
+
+    private CompletableFuture<Appended> store(Message message, boolean wait) {
+        return Origin.DEDUP.source(message.preparedOffset()) < 0
+                ? store.append(message, wait)
+                : Objects.requireNonNull(deduplicator).append(List.of(message), wait);
     }
 
     private CompletionStage<Reply> prepare(Message message, String uniqueKey, SendMessage request, boolean wait) {
@@ -200,7 +246,7 @@ public final class Sending {
         long due = isTimed(message.properties()) ? deferral("timed").dueMillis(message) : 0;
         CompletableFuture<Appended> appended = due > 0
                 ? deferral("timed").schedule(message, due, wait)
-                : store.append(settings.waiting().enter(message), wait);
+                : store(settings.waiting().enter(message), wait);
         return answer(appended, message, uniqueKey, due, request);
     }
 
@@ -268,7 +314,27 @@ public final class Sending {
                     part.body()));
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
-        return answer(store.appendAll(messages, wait), messages.get(0), null, 0, request);
+        long window = windowFor(request, topic);
+        return window == 0
+                ? answer(store.appendAll(messages, wait), messages.get(0), null, 0, request)
+                : storeAllOnce(messages, request, window, wait);
+    }
+
+    private CompletionStage<Reply> storeAllOnce(
+            List<Message> messages, SendMessage request, long window, boolean wait) {
+        Deduplicator target = Objects.requireNonNull(deduplicator);
+        DedupReplies replies = new DedupReplies(settings, window);
+        return target.admit(messages, window, false, verdict -> {
+            List<Message> fresh = verdict.fresh();
+            if (fresh.isEmpty()) {
+                return CompletableFuture.completedFuture(replies.mixed(verdict, null));
+            }
+            return target.append(fresh, wait).handle((result, failure) -> {
+                Appended appended = StoreAnswers.outcome(result, failure);
+                Reply stored = stored(appended, fresh.get(0), null, 0, request);
+                return fresh.size() == verdict.size() ? replies.fresh(stored) : replies.mixed(verdict, appended);
+            });
+        });
     }
 
     private CompletionStage<Reply> answer(

@@ -8,6 +8,7 @@ import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.AttributeChanges;
 import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -56,6 +57,8 @@ public final class Topics {
 
     private final TopicSettings settings;
     private final TableQuota quota;
+
+    private volatile Consumer<List<Change>> featureCheck = changes -> {};
     private final Clock clock;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final Object writing = new Object();
@@ -363,7 +366,7 @@ public final class Topics {
                         "topic[" + topic.name() + "]",
                         before == null ? Map.of() : before.attributes(),
                         topic.attributes(),
-                        ATTRIBUTES));
+                        allowedAttributes(topic)));
                 if (!after.equals(before)) {
                     changed.put(topic.name(), after);
                     changes.add(new Change(before, after));
@@ -374,10 +377,36 @@ public final class Topics {
                 return changes;
             }
             approval.accept(changes);
+            featureCheck.accept(changes);
             wanted.forEach(this::startGraceIfLosingWrite);
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         return changes;
+    }
+
+    private static Map<String, Set<String>> allowedAttributes(TopicConfig topic) {
+        String name = Deduplication.WINDOW_ATTRIBUTE;
+        String window =
+                topic.attributes().getOrDefault("+" + name, topic.attributes().getOrDefault(name, "off"));
+        long millis = Deduplication.parseWindow(window);
+        boolean holdsRetries =
+                topic.name().startsWith(Names.RETRY) || topic.name().startsWith(Names.DEAD_LETTERS);
+        if (millis < 0 || (millis > 0 && holdsRetries)) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic[" + topic.name() + "]: attribute[" + name + "] cannot be [" + Quoted.bounded(window) + "]; "
+                            + (millis < 0
+                                    ? "use 1s to 24h, such as 30s, 10m or 2h, or off"
+                                    : "retries and dead letters are not duplicates"));
+        }
+        Map<String, Set<String>> allowed = new TreeMap<>(ATTRIBUTES);
+        allowed.put(name, Set.of(window));
+        return allowed;
+    }
+
+    /** Sets a check of all changes by {@link #putAll}, which throws to refuse them. Not part of the public API. */
+    public void checkChangesBy(Consumer<List<Change>> check) {
+        featureCheck = check;
     }
 
     private void requireSettled() {

@@ -62,6 +62,7 @@ class BrokerConfigTest {
                         configManagerVersion=v1
                         consumerLostAfterMillis=10000
                         controllerHeartBeatTimeoutMills=2000
+                        dedupMaxIds=100000000
                         defaultMessageRequestMode=PULL
                         defaultPopShareQueueNum=-1
                         defaultTopicQueueNums=8

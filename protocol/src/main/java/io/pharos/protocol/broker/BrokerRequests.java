@@ -1,5 +1,6 @@
 package io.pharos.protocol.broker;
 
+import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.extension.ListTimers;
@@ -103,6 +104,7 @@ public final class BrokerRequests {
             ResolveTransaction.SPEC,
             ListTimers.SPEC,
             RemoveTimers.SPEC,
+            GetDedupWindow.SPEC,
             GetGrpcEndpoint.SPEC,
             GrpcCall.ROUTE,
             GrpcCall.PRODUCER,

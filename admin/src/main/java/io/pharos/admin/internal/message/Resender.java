@@ -6,6 +6,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
@@ -20,7 +21,7 @@ import java.util.Set;
 
 /** Sends a copy of a stored message with its body, unique key, tag, keys and user properties. */
 public final class Resender {
-    private static final String PRODUCER_GROUP = "PHAROS_ADMIN";
+    private static final String PRODUCER_GROUP = Deduplication.TOOLS_GROUP;
     private static final int ANY_QUEUE = -1;
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION | SysFlag.MULTI_TAGS;
 

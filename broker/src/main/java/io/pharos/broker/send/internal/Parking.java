@@ -1,6 +1,9 @@
 package io.pharos.broker.send.internal;
 
+import io.pharos.broker.timer.internal.TimedMessages;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -12,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves messages into a system topic, where they wait, and back to their real topic. Thread-safe. */
 public record Parking(MessageStore store, Topics topics) {
+    /** Whether the records of a topic are delayed, timed or half messages, which name their real topic. */
+    public static boolean holdsWaitingMessages(String topic) {
+        return topic.equals(DelayLevels.TOPIC) || topic.equals(TimedMessages.TOPIC) || topic.equals(HalfMessages.TOPIC);
+    }
+
     /** The message for queue 0 of a system topic. Adds its destination to the properties. */
     public static Message park(Message message, String systemTopic, Map<String, String> properties) {
         properties.put(MessageProperties.REAL_TOPIC, message.topic());

@@ -1,12 +1,14 @@
 package io.pharos.broker.state.internal;
 
 /**
- * Marks a record as the result of scheduled work, and names its source. The mark is a negative prepared transaction
+ * Marks a record as the result of scheduled work or of a deduplicated send, and names its source. The mark is a negative prepared transaction
  * offset, a field that no client can set: one byte for the kind, seven for the source.
  */
 public enum Origin {
     DELAY(0x81),
-    TIMER(0x82);
+    TIMER(0x82),
+    /** A producer's message to a topic with a deduplication window. The source is the window in milliseconds. */
+    DEDUP(0x83);
 
     private static final int SOURCE_BITS = 56;
     private static final long SOURCE_MASK = (1L << SOURCE_BITS) - 1;

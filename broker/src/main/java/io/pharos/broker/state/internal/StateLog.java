@@ -149,7 +149,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
         return moved;
     }
 
-    /** The offset up to which a slave has applied the log. */
+    /** The offset up to which the log is applied. */
     public long appliedOffset() {
         return applied;
     }
@@ -206,6 +206,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
     @Override
     public void appendAllUnapplied(List<Message> messages) {
         var unused = inRange(() -> store.appendAll(messages, false));
+    }
+
+    /** As {@link #appendUnapplied}, for messages of one queue that are stored together. */
+    public CompletableFuture<Appended> appendBatchUnapplied(List<Message> messages, boolean wait) {
+        return inRange(() -> store.appendAll(messages, wait));
     }
 
     private CompletableFuture<Appended> inRange(Supplier<CompletableFuture<Appended>> append) {

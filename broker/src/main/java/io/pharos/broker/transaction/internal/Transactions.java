@@ -145,6 +145,12 @@ public final class Transactions {
         });
     }
 
+    /** Whether the half message at a commit log offset still waits for its decision. */
+    public boolean isUndecided(long physicalOffset) {
+        OpenTransaction open = table.find(physicalOffset, null);
+        return open != null && open.claim.get() == null;
+    }
+
     /** Ends the transaction that a producer names by its offsets. */
     public CompletionStage<@Nullable Void> end(EndTransaction request) {
         StoreAnswers.checkMaster(store);

@@ -7,6 +7,7 @@ import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.dedup.internal.Deduplicator;
 import io.pharos.broker.delay.WaitingRoom;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
@@ -101,6 +102,10 @@ public final class SendFeature implements Feature {
                 config.get(BrokerKeys.TRACE_ON),
                 config.host(),
                 new WaitingRoom(StoreSetup.delays(config)));
+    }
+
+    public void deduplicateBy(Deduplicator deduplicator) {
+        sending.deduplicateBy(deduplicator);
     }
 
     public Retrying retrying() {

@@ -196,6 +196,11 @@ public final class TransactionsFeature implements Feature {
         return transactions.prepare(message, producerGroup, wait);
     }
 
+    /** Whether the half message at a commit log offset still waits for its decision. */
+    public boolean isUndecided(long physicalOffset) {
+        return transactions.isUndecided(physicalOffset);
+    }
+
     private void ended(String topic, Decision decision, long ageMillis) {
         Objects.requireNonNull(decisions.get(decision)).accept(topic, 1);
         durations.accept(topic, (double) ageMillis);

@@ -1,0 +1,365 @@
+package io.pharos.broker.dedup.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.Appended;
+import io.pharos.store.MessageStore;
+import io.pharos.store.StoreRefused;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides on a master which messages are duplicates. A new id costs a claim and a lookup in the index, on the caller's
+ * thread. A candidate is read from the log and compared, on a pool. The index has only confirmed records, so a repeat of an
+ * unconfirmed message waits. Thread-safe.
+ */
+public final class Deduplicator implements MasterService {
+    private static final Logger LOG = LoggerFactory.getLogger(Deduplicator.class);
+
+    private static final int CONFIRM_TIMEOUT_SECONDS = 5;
+    private static final int MAX_WAITING = 10_000;
+
+    private final DedupState ids;
+    private final MessageStore store;
+    private final StateLog state;
+    private final Context context;
+    private final Claims claims;
+    private final MemoryAccount memory;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private volatile boolean isActive;
+
+    /**
+     * What else deduplication depends on.
+     *
+     * @param lookups reads candidates from the log
+     * @param isOpenTransaction by the offset of its half message
+     * @param duplicates counts them by topic
+     * @param unverified counts by topic the ids whose first record retention has deleted
+     */
+    public record Context(
+            LongSupplier maxIds,
+            Executor lookups,
+            LongPredicate isOpenTransaction,
+            ObjLongConsumer<String> duplicates,
+            ObjLongConsumer<String> unverified,
+            LogLimiter noise,
+            Clock clock) {}
+
+    /** Stores the new messages before it returns, through the state log, and makes the response. */
+    @FunctionalInterface
+    public interface Outcome {
+        CompletionStage<Reply> apply(Verdict verdict);
+    }
+
+    /** The messages of one request, with their ids. */
+    private record Send(
+            List<Message> messages, List<@Nullable DedupId> ids, long windowMillis, boolean isHalf, Outcome outcome) {
+        String topic() {
+            return messages.get(0).topic();
+        }
+    }
+
+    public Deduplicator(DedupState ids, MessageStore store, StateLog state, MemoryBudget budget, Context context) {
+        this.ids = ids;
+        this.store = store;
+        this.state = state;
+        this.context = context;
+        claims = new Claims(state::appliedOffset);
+        memory = budget.open("dedup", MemoryBudget.Kind.TRANSIENT, Claims.BYTES_PER_ID)
+                .countBy(claims::size);
+    }
+
+    @Override
+    public void start() {
+        claims.clear();
+        isActive = true;
+    }
+
+    @Override
+    public void stop() {
+        isActive = false;
+        claims.clear();
+    }
+
+    /** Frees the claims of an idle broker. */
+    public void releaseApplied() {
+        long unused = claims.releaseApplied();
+    }
+
+    /** Stores messages of one queue, so that the index gets their ids. */
+    public CompletableFuture<Appended> append(List<Message> messages, boolean wait) {
+        return state.appendBatchUnapplied(messages, wait);
+    }
+
+    /**
+     * Separates the new messages of a request from the duplicates.
+     *
+     * @param messages of one topic
+     * @throws RequestFailed also in the result
+     */
+    public CompletionStage<Reply> admit(List<Message> messages, long windowMillis, boolean isHalf, Outcome outcome) {
+        List<@Nullable DedupId> named = new ArrayList<>(messages.size());
+        for (Message message : messages) {
+            DedupId id = DedupId.of(message.topic(), message.properties());
+            if (id != null && Deduplication.isTooLong(id.text())) {
+                throw illegal(
+                        "its " + id + " has more than " + Deduplication.MAX_ID_BYTES + " bytes; use a shorter one");
+            }
+            named.add(id);
+        }
+        return attempt(new Send(messages, named, windowMillis, isHalf, outcome));
+    }
+
+    private long[] hashesOf(Send send) {
+        long[] hashes = new long[send.ids.size()];
+        int count = 0;
+        for (DedupId id : send.ids) {
+            if (id != null) {
+                hashes[count++] = ids.index.hash(id);
+            }
+        }
+        return count == hashes.length ? hashes : Arrays.copyOf(hashes, count);
+    }
+
+    private CompletionStage<Reply> attempt(Send send) {
+        checkServing();
+        long[] hashes = hashesOf(send);
+        memory.require(hashes.length, ResponseCode.SERVICE_NOT_AVAILABLE, "the message was not stored");
+        Claims.Claim claim = new Claims.Claim(hashes);
+        Claims.Claim other = claims.tryClaim(claim);
+        if (other != null) {
+            return retryAfter(other, send);
+        }
+        Set<Long> candidates = new TreeSet<>();
+        LongConsumer collect = candidates::add;
+        for (long hash : hashes) {
+            ids.index.find(hash, collect);
+        }
+        if (candidates.isEmpty()) {
+            return finish(send, claim, candidates);
+        }
+        try {
+            return CompletableFuture.supplyAsync(() -> finish(send, claim, candidates), context.lookups)
+                    .thenCompose(Function.identity());
+        } catch (RejectedExecutionException busy) {
+            claims.settle(claim, 0);
+            throw unavailable("too many duplicates wait for their check; send it again");
+        }
+    }
+
+    private void checkServing() {
+        store.fenced().ifPresent(refused -> {
+            throw StoreAnswers.of(refused);
+        });
+        if (!isActive) {
+            throw unavailable("the group is changing its master; send it again");
+        }
+    }
+
+    private CompletionStage<Reply> retryAfter(Claims.Claim other, Send send) {
+        if (waiting.incrementAndGet() > MAX_WAITING) {
+            waiting.decrementAndGet();
+            throw unavailable("too many duplicates wait for their first message; send it again");
+        }
+        return other.settled
+                .thenCompose(settled -> state.applied())
+                .orTimeout(CONFIRM_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                // Leaves the state thread, which must not append.
+                .thenApplyAsync(applied -> send, context.lookups)
+                .handle((next, failure) -> {
+                    waiting.decrementAndGet();
+                    if (next == null) {
+                        throw unavailable("an earlier send of its id is not confirmed yet; send it again");
+                    }
+                    return attempt(next);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private CompletionStage<Reply> finish(Send send, Claims.Claim claim, Set<Long> candidates) {
+        boolean mayHaveAppended = false;
+        try {
+            if (!ids.isComplete()) {
+                throw unavailable("the deduplication index is being rebuilt; send it again, or check the broker's log");
+            }
+            Verdict verdict = decide(send, candidates);
+            if (!verdict.fresh().isEmpty()) {
+                checkCapacity(verdict.fresh().size());
+                state.requireLevel(ids);
+                mayHaveAppended = true;
+            }
+            if (!claims.holds(claim)) {
+                throw unavailable("the group has changed its master; send it again");
+            }
+            if (verdict.fresh().size() < verdict.size()) {
+                context.duplicates.accept(
+                        send.topic(), (long) verdict.size() - verdict.fresh().size());
+            }
+            return send.outcome.apply(verdict);
+        } catch (StoreRefused refused) {
+            throw StoreAnswers.of(refused);
+        } catch (UncheckedIOException unreadable) {
+            throw unavailable("the first message of its id cannot be read; send it again, or check the broker's disk");
+        } finally {
+            claims.settle(claim, mayHaveAppended ? store.logEnd() : 0);
+        }
+    }
+
+    private void checkCapacity(int more) {
+        long max = context.maxIds.getAsLong();
+        if (ids.ids() + more > max) {
+            throw unavailable("the deduplication windows are full with " + max
+                    + " ids; wait until some expire, shorten dedup.window, or raise dedupMaxIds");
+        }
+    }
+
+    private Verdict decide(Send send, Set<Long> candidates) {
+        int size = send.messages.size();
+        Map<DedupId, Integer> first = size == 1 && candidates.isEmpty() ? null : firstPositions(send);
+        Map<DedupId, Original> originals = first == null ? Map.of() : findOriginals(send, first, candidates);
+        Verdict verdict = new Verdict(size);
+        for (int i = 0; i < size; i++) {
+            Message message = send.messages.get(i);
+            DedupId id = send.ids.get(i);
+            int earlier = id == null || first == null ? i : first.getOrDefault(id, i);
+            Original original = id == null || originals.isEmpty() ? null : originals.get(id);
+            if (id != null && earlier < i) {
+                checkSameBody(id, message, send.messages.get(earlier).body());
+                verdict.addSame(i, earlier);
+            } else if (original != null) {
+                verdict.addRepeat(i, original);
+            } else {
+                verdict.addFresh(i, id == null ? message : marked(message, send.windowMillis));
+            }
+        }
+        return verdict;
+    }
+
+    private static Map<DedupId, Integer> firstPositions(Send send) {
+        Map<DedupId, Integer> first = new HashMap<>(2 * send.ids.size());
+        for (int i = 0; i < send.ids.size(); i++) {
+            DedupId id = send.ids.get(i);
+            if (id != null) {
+                first.putIfAbsent(id, i);
+            }
+        }
+        return first;
+    }
+
+    private Map<DedupId, Original> findOriginals(Send send, Map<DedupId, Integer> wanted, Set<Long> candidates) {
+        Map<DedupId, Original> originals = new HashMap<>();
+        for (long offset : candidates) {
+            MessageRecord record = offset < store.begun(send.topic()) ? null : read(offset, send.topic());
+            if (record == null) {
+                continue;
+            }
+            // Without the mark, the window is negative.
+            long window = Math.min(send.windowMillis, Origin.DEDUP.source(record.preparedOffset()));
+            DedupId id = DedupId.ofStored(record.topic(), record.properties());
+            Integer index = wanted.get(id);
+            if (id != null
+                    && index != null
+                    && window > 0
+                    && context.clock.wallMillis() < record.storeMillis() + window) {
+                checkRepeats(id, send.messages.get(index), send.isHalf, record);
+                originals.putIfAbsent(id, Original.of(record, store.resultOf(record)));
+            }
+        }
+        return originals;
+    }
+
+    private @Nullable MessageRecord read(long offset, String topic) {
+        MessageRecord record = store.recordAt(offset).orElse(null);
+        if (record == null && offset < store.logStart()) {
+            context.unverified.accept(topic, 1);
+            if (context.noise.allows()) {
+                LOG.warn("possible duplicate accepted, retention has deleted the first message topic=[{}]", topic);
+            }
+        }
+        return record;
+    }
+
+    /** Refuses what the first receipt would acknowledge falsely. */
+    private void checkRepeats(DedupId id, Message message, boolean isHalf, MessageRecord first) {
+        checkSameBody(id, message, first.body());
+        boolean wasHalf = first.topic().equals(HalfMessages.TOPIC);
+        if (!isHalf && !wasHalf) {
+            return;
+        }
+        // Two transactions must not share a half message: the rollback of one would drop the message of the other.
+        if (isHalf != wasHalf
+                || !Objects.equals(
+                        MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY),
+                        MessageProperties.get(first.properties(), MessageProperties.UNIQUE_KEY))) {
+            throw illegal("its " + id + " is in use, and a transaction cannot share its id; use another one");
+        }
+        if (!context.isOpenTransaction.test(first.physicalOffset())) {
+            throw illegal("the transaction with its " + id + " has ended; create a new message for a new transaction");
+        }
+    }
+
+    /** Apache RocketMQ's clients keep the unique key when an application reuses a message object. */
+    private static void checkSameBody(DedupId id, Message message, ByteBuffer firstBody) {
+        if (!id.isIdempotencyKey() && !message.body().equals(firstBody)) {
+            throw illegal("its " + id + " was used for another body; create a new message object for each message");
+        }
+    }
+
+    private static Message marked(Message message, long windowMillis) {
+        return new Message(
+                message.topic(),
+                message.queueId(),
+                message.flag(),
+                message.sysFlag(),
+                message.bornMillis(),
+                message.bornHost(),
+                message.reconsumeTimes(),
+                Origin.DEDUP.mark(windowMillis),
+                message.properties(),
+                message.body());
+    }
+
+    private static RequestFailed illegal(String reason) {
+        return new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + reason);
+    }
+
+    private static RequestFailed unavailable(String reason) {
+        return new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "the message was not accepted: " + reason);
+    }
+}

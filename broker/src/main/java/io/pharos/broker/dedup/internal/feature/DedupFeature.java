@@ -1,0 +1,189 @@
+package io.pharos.broker.dedup.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+
+import io.pharos.base.Scheduler;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.dedup.internal.DedupState;
+import io.pharos.broker.dedup.internal.Deduplicator;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.metrics.internal.TopicMetrics;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.extension.GetDedupWindow;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Handler;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.MessageStore;
+import io.pharos.store.StoreRefused;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deduplication of sends to the topics that have a window. */
+public final class DedupFeature implements Feature, MasterService {
+    private static final Logger LOG = LoggerFactory.getLogger(DedupFeature.class);
+
+    private static final Duration PERIOD = Duration.ofMillis(250);
+
+    private final StorageFeature storage;
+    private final Topics topics;
+    private final Scheduler background;
+    private final LogLimiter noise;
+    private final TopicMetrics metrics;
+    private final DedupState ids;
+    private final Deduplicator deduplicator;
+    private final AtomicBoolean isRebuilding = new AtomicBoolean();
+    private boolean isStopped;
+
+    public DedupFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Topics topics,
+            TransactionsFeature transactions,
+            Executor lookups) {
+        this.storage = storage;
+        this.topics = topics;
+        background = context.background();
+        noise = new LogLimiter(context.clock(), "deduplication", Duration.ofSeconds(10), 5);
+        metrics = new TopicMetrics(context.config().get(), topics);
+        MessageStore store = storage.store();
+        ids = new DedupState(store.settings().root().resolve("dedup"), store, this::longestWindow, context.clock());
+        deduplicator = new Deduplicator(
+                ids,
+                store,
+                storage.state(),
+                context.memory(),
+                new Deduplicator.Context(
+                        () -> context.config().get().get(BrokerKeys.DEDUP_MAX_IDS),
+                        lookups,
+                        transactions::isUndecided,
+                        metrics.counter("pharos_duplicate_messages_total", "Repeated messages that were not stored."),
+                        metrics.counter(
+                                "pharos_dedup_unverified_total",
+                                "Possible duplicates whose first message retention had deleted."),
+                        noise,
+                        context.clock()));
+    }
+
+    private long longestWindow() {
+        return topics.all().values().stream()
+                .mapToLong(Deduplication::windowOf)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(ids);
+        broker.masterService(this);
+        topics.checkChangesBy(this::requireLevel);
+        broker.requests(client(GetDedupWindow.SPEC, Action.PUB)
+                        .onTopic(GetDedupWindow::topic)
+                        .onAnyReplica())
+                .onEventLoop(GetDedupWindow.SPEC, Handler.answering((request, exchange) -> window(request.topic())));
+        broker.metrics(shown -> {
+            metrics.register(shown);
+            shown.gauge("pharos_dedup_ids", "Ids that count toward dedupMaxIds.", ids::ids);
+            shown.gauge("pharos_dedup_index_bytes", "Size of the deduplication index.", ids::indexBytes);
+        });
+        broker.runtimeInfo(() -> Map.of(
+                "pharosDedupIds", Long.toString(ids.ids()), "pharosDedupReady", Boolean.toString(ids.isComplete())));
+        broker.onStart(() -> background.every(PERIOD, this::maintain));
+        broker.onStop(StopStage.FINISH, report -> stopMaintenance());
+    }
+
+    /** An older replica would store duplicates once it is the master. */
+    private void requireLevel(List<Topics.Change> changes) {
+        if (changes.stream()
+                .map(Topics.Change::after)
+                .anyMatch(topic -> topic != null && Deduplication.windowOf(topic) > 0)) {
+            try {
+                storage.state().requireLevel(ids);
+            } catch (StoreRefused refused) {
+                throw new RequestFailed(
+                        ResponseCode.SYSTEM_ERROR,
+                        Deduplication.WINDOW_ATTRIBUTE + " not set: " + refused.getMessage());
+            }
+        }
+    }
+
+    private Reply window(String name) {
+        TopicConfig topic = topics.find(name);
+        long window = topic == null ? 0 : Deduplication.windowOf(topic);
+        return window == 0 ? Reply.OK : Reply.ok(ExtFields.of(Deduplication.WINDOW_FIELD, Long.toString(window)));
+    }
+
+    @Override
+    public void start() {
+        // A short gap closes before the first send.
+        boolean unused = maintain(true);
+        deduplicator.start();
+    }
+
+    @Override
+    public void stop() {
+        deduplicator.stop();
+    }
+
+    private void maintain() {
+        deduplicator.releaseApplied();
+        if (!isRebuilding.getAndSet(true)) {
+            continueRebuild();
+        }
+    }
+
+    /** One step a task, so that the other background work gets its turn. */
+    private void continueRebuild() {
+        if (maintain(storage.role().isMaster())) {
+            background.schedule(Duration.ZERO, this::continueRebuild);
+        } else {
+            isRebuilding.set(false);
+        }
+    }
+
+    /** Returns whether the rebuild has advanced. */
+    private synchronized boolean maintain(boolean isMaster) {
+        if (isStopped) {
+            return false;
+        }
+        try {
+            ids.expire();
+            boolean advanced = ids.rebuildStep(isMaster);
+            if (advanced) {
+                storage.state().snapshots().touch(ids);
+            }
+            return advanced;
+        } catch (IOException | UncheckedIOException failure) {
+            if (noise.allows()) {
+                LOG.error("deduplication index not updated, retrying reason=[{}]", failure.toString());
+            }
+            return false;
+        }
+    }
+
+    private synchronized void stopMaintenance() {
+        isStopped = true;
+    }
+
+    public Deduplicator deduplicator() {
+        return deduplicator;
+    }
+}

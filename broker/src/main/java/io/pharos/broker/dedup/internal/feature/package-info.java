@@ -1,0 +1,5 @@
+/** Plugs deduplication into a broker. */
+@NullMarked
+package io.pharos.broker.dedup.internal.feature;
+
+import org.jspecify.annotations.NullMarked;

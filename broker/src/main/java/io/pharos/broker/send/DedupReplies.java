@@ -1,0 +1,95 @@
+package io.pharos.broker.send;
+
+import io.pharos.broker.dedup.internal.Original;
+import io.pharos.broker.dedup.internal.Verdict;
+import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.store.Appended;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** The send responses of a topic with a deduplication window. */
+record DedupReplies(SendSettings settings, long windowMillis) {
+
+    /** For a request without duplicates. */
+    Reply fresh(Reply stored) {
+        return new Reply(
+                stored.code(), stored.remark(), withWindow(stored.ext()).build(), Command.NO_BODY);
+    }
+
+    /** The first receipt again. */
+    Reply repeated(Original first, @Nullable String recallHandle) {
+        Appended appended = first.appended();
+        SendMessage.Answer answer = new SendMessage.Answer(
+                MessageId.text(settings.host(), appended.physicalOffset(0)),
+                first.queueId(),
+                appended.queueOffset(),
+                first.uniqueKey(),
+                settings.region(),
+                settings.traceOn(),
+                recallHandle);
+        return reply(StoreAnswers.codeOf(appended), answer, List.of(receipt(first)));
+    }
+
+    /**
+     * For a batch with duplicates. The ordinary fields can name only the first message's position.
+     *
+     * @param appended null if no message was new
+     */
+    Reply mixed(Verdict verdict, @Nullable Appended appended) {
+        StringJoiner ids = new StringJoiner(",");
+        List<Deduplication.Receipt> receipts = new ArrayList<>(verdict.size());
+        int code = appended == null ? ResponseCode.SUCCESS : StoreAnswers.codeOf(appended);
+        for (int i = 0; i < verdict.size(); i++) {
+            Original first = verdict.original(i);
+            if (first != null) {
+                ids.add(MessageId.text(settings.host(), first.appended().physicalOffset(0)));
+                receipts.add(receipt(first));
+                code = code == ResponseCode.SUCCESS ? StoreAnswers.codeOf(first.appended()) : code;
+            } else {
+                int position = verdict.position(i);
+                Message message = verdict.fresh().get(position);
+                String key = MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY);
+                ids.add(MessageId.text(
+                        settings.host(), Objects.requireNonNull(appended).physicalOffset(position)));
+                receipts.add(new Deduplication.Receipt(
+                        message.queueId(), appended.queueOffset() + position, Objects.requireNonNullElse(key, "")));
+            }
+        }
+        Deduplication.Receipt head = receipts.get(0);
+        SendMessage.Answer answer = new SendMessage.Answer(
+                ids.toString(), head.queueId(), head.queueOffset(), null, settings.region(), settings.traceOn());
+        return reply(code, answer, receipts);
+    }
+
+    private static Deduplication.Receipt receipt(Original first) {
+        return new Deduplication.Receipt(
+                first.queueId(),
+                first.isWaiting() ? -1 : first.appended().queueOffset(),
+                Objects.requireNonNullElse(first.uniqueKey(), ""));
+    }
+
+    private Reply reply(int code, SendMessage.Answer answer, List<Deduplication.Receipt> receipts) {
+        ExtFields fields = withWindow(answer.toExt())
+                .put(Deduplication.RECEIPTS_FIELD, Deduplication.encodeReceipts(receipts))
+                .build();
+        return new Reply(code, StoreAnswers.remarkOf(code), fields, Command.NO_BODY);
+    }
+
+    private ExtFields.Builder withWindow(ExtFields fields) {
+        ExtFields.Builder all = ExtFields.builder();
+        fields.forEach(all::put);
+        return all.put(Deduplication.WINDOW_FIELD, windowMillis);
+    }
+}
