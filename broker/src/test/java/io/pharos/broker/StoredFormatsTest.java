@@ -97,6 +97,30 @@ class StoredFormatsTest {
         }
     }
 
+    /** A single broker has stored one message by its unique key and one by an idempotency key, in a window of 24 hours. */
+    @Test
+    void deduplicationIndexKeepsItsIds(@TempDir Path directory) throws Exception {
+        unzip("/formats/dedup-stopped.zip", directory);
+        Path table = directory.resolve("broker0/dedup/00000000000000000000");
+        byte[] written = Files.readAllBytes(table);
+        try (GroupRig started = new GroupRig(directory, false)) {
+            started.setClockAhead(
+                    Duration.ofMillis(Long.parseLong(Files.readString(directory.resolve("written-millis")))
+                            - Clock.system().wallMillis()));
+            Broker broker = started.start(0, SETTINGS);
+
+            assertThat(started.rig.send(broker, "T", "unique", "UNIQ_KEY\1a\2").code())
+                    .isZero();
+            assertThat(started.rig
+                            .send(broker, "T", "again", "IDEMPOTENCY_KEY\1b\2")
+                            .code())
+                    .isZero();
+
+            assertThat(started.bodies(broker)).containsExactly("unique", "keyed");
+            assertThat(table).as("not rebuilt").hasBinaryContent(written);
+        }
+    }
+
     private static EndTransaction lateCommit(String id, long queueOffset, long physicalOffset) {
         return new EndTransaction(
                 DeferredRig.TOPIC, DeferredRig.GROUP, queueOffset, physicalOffset, SysFlag.COMMIT, false, id);
