@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
@@ -105,6 +106,20 @@ public final class Message {
         return new Message(topic, body, tag, keys, properties, value, timing);
     }
 
+    /**
+     * Identifies the message for a topic with a deduplication window, which stores it once however often the application sends
+     * it. All producers send one key to the same broker group; an ordering key takes precedence.
+     *
+     * @param value at most 256 bytes in UTF-8
+     */
+    public Message withIdempotencyKey(String value) {
+        checkText("idempotency key", value);
+        Arguments.require(
+                !Deduplication.isTooLong(value),
+                "an idempotency key has at most " + Deduplication.MAX_ID_BYTES + " bytes; use a digest of it");
+        return withProperty(Deduplication.IDEMPOTENCY_KEY, value);
+    }
+
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
@@ -154,6 +169,10 @@ public final class Message {
 
     public Optional<String> orderingKey() {
         return Optional.ofNullable(orderingKey);
+    }
+
+    public Optional<String> idempotencyKey() {
+        return Optional.ofNullable(properties.get(Deduplication.IDEMPOTENCY_KEY));
     }
 
     public int delayLevel() {

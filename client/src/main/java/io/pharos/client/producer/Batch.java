@@ -73,17 +73,20 @@ final class Batch {
     }
 
     /** Gives a receipt to each message that has not expired meanwhile, and returns those messages. */
-    List<PendingSend> acknowledge(String topic, SendMessage.Answer response) {
+    List<PendingSend> acknowledge(String topic, Acknowledgement acknowledgement) {
+        SendMessage.Answer response = acknowledgement.answer();
         MessageQueue stored = new MessageQueue(topic, queue.brokerName(), queue.queueId());
         List<PendingSend> acknowledged = new ArrayList<>(sends.size());
         for (int i = 0; i < sends.size(); i++) {
             PendingSend send = sends.get(i);
             if (!send.finished) {
-                send.receipt = new SendReceipt(
-                        send.message.id(),
-                        stored,
-                        send.message.delayed() ? -1 : response.queueOffset() + i,
-                        response.recallHandle());
+                send.receipt = acknowledgement.receipts().isEmpty()
+                        ? new SendReceipt(
+                                send.message.id(),
+                                stored,
+                                send.message.delayed() ? -1 : response.queueOffset() + i,
+                                response.recallHandle())
+                        : acknowledgement.firstReceipt(i, send.message.id(), stored);
                 send.response = response;
                 send.storedAt = broker.address;
                 acknowledged.add(send);

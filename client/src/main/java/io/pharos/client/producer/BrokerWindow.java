@@ -1,6 +1,7 @@
 package io.pharos.client.producer;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The requests in flight to one broker for one topic, and its recent failures. Not thread-safe. */
 final class BrokerWindow {
@@ -13,6 +14,7 @@ final class BrokerWindow {
     private static final long AVOID_NANOS = Duration.ofSeconds(5).toNanos();
 
     final String address;
+    private int turn = ThreadLocalRandom.current().nextInt(1 << 16);
     private int requests;
     private long bytes;
     private boolean failing;
@@ -33,6 +35,12 @@ final class BrokerWindow {
     /** Whether unordered messages should prefer other brokers. */
     boolean isAvoided(long nowNanos) {
         return failing && nowNanos - failedNanos < AVOID_NANOS;
+    }
+
+    /** Round robin over a number of queues. */
+    int nextTurn(int queues) {
+        turn = (turn + 1) % queues;
+        return turn;
     }
 
     void started(int requestBytes) {

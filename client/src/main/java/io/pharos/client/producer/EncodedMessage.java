@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param body compressed as {@code sysFlag} says
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
  * @param orderingHash the hash of the ordering key; null for an unordered message
+ * @param idempotencyHash the hash of the idempotency key; null without one
  */
 record EncodedMessage(
         String id,
@@ -19,7 +20,8 @@ record EncodedMessage(
         int sysFlag,
         long bornMillis,
         boolean delayed,
-        @Nullable Integer orderingHash) {
+        @Nullable Integer orderingHash,
+        @Nullable Integer idempotencyHash) {
     private static final int ENTRY_HEADER_BYTES = 22;
 
     /** Its size in a batch. */

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Messages that wait for a request, oldest first. Not thread-safe. */
@@ -58,6 +59,10 @@ final class Lane {
         PendingSend send = waiting.removeFirst();
         count(send, -1);
         return send;
+    }
+
+    void forEach(Consumer<PendingSend> action) {
+        waiting.forEach(action);
     }
 
     /** Moves the matching messages to a list. */

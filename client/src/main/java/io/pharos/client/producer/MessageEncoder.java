@@ -58,7 +58,8 @@ final class MessageEncoder {
                 half ? sysFlag | SysFlag.PREPARED : sysFlag,
                 now,
                 half || isDelayed(message),
-                message.orderingKey().map(String::hashCode).orElse(null));
+                message.orderingKey().map(String::hashCode).orElse(null),
+                message.idempotencyKey().map(String::hashCode).orElse(null));
     }
 
     static boolean isDelayed(Message message) {

@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  * to restart, and keys move only while no ordered request is in flight. Not thread-safe.
  */
 final class OrderedLanes {
-    private static final long RESTART_NANOS = Duration.ofMinutes(2).toNanos();
+    static final long RESTART_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final Map<MessageQueue, Lane> lanes = new HashMap<>();
     private final Map<String, Long> missingSince = new HashMap<>();
@@ -35,8 +35,9 @@ final class OrderedLanes {
             unmapped.add(send);
         } else {
             int hash = Objects.requireNonNull(send.message.orderingHash());
-            lanes.computeIfAbsent(layout.get(Math.abs(hash % layout.size())), queue -> new Lane())
-                    .add(send);
+            MessageQueue queue =
+                    send.uncertainAt == null ? layout.get(Math.abs(hash % layout.size())) : send.uncertainAt;
+            lanes.computeIfAbsent(queue, absent -> new Lane()).add(send);
         }
     }
 

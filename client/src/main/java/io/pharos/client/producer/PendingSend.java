@@ -2,6 +2,7 @@ package io.pharos.client.producer;
 
 import io.pharos.client.error.PharosException;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +26,10 @@ final class PendingSend {
     boolean solo;
     /** Its outcome is decided, although a request with it may still be in flight. */
     boolean finished;
+    /** Where a failed request may have stored it. Only that broker group would recognize a repeat. */
+    @Nullable
+    MessageQueue uncertainAt;
+
     /** The names of the brokers that have rejected it. */
     Set<String> rejectedBy = Set.of();
 

@@ -33,6 +33,19 @@ final class QueueSelector {
         return brokers;
     }
 
+    /** As {@link #select}, among the queues of one broker. */
+    @Nullable
+    MessageQueue selectAt(String brokerName, boolean fullBatch, long nowNanos) {
+        BrokerWindow broker = brokers.get(brokerName);
+        if (broker == null || broker.isBackingOff(nowNanos) || !broker.hasCapacity(fullBatch)) {
+            return null;
+        }
+        List<MessageQueue> own = queues.stream()
+                .filter(queue -> queue.brokerName().equals(brokerName))
+                .toList();
+        return own.get(broker.nextTurn(own.size()));
+    }
+
     /** The next queue that can take a request now; null when the messages have to wait. */
     @Nullable
     MessageQueue select(boolean fullBatch, long nowNanos) {

@@ -3,6 +3,7 @@ package io.pharos.client.producer;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.protocol.frame.ResponseCode;
+import java.net.ConnectException;
 
 /** What a failed send request means for its messages. */
 enum SendFailure {
@@ -14,6 +15,20 @@ enum SendFailure {
     SPLIT,
     /** A retry would fail again, or store a duplicate. */
     FINAL;
+
+    /** Whether the broker may have stored the messages of a failed request. */
+    static boolean isUncertain(PharosException failure) {
+        if (failure instanceof BrokerException response) {
+            return response.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                    || response.code() == ResponseCode.SYSTEM_ERROR;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     static SendFailure of(PharosException failure, int messages) {
         if (!(failure instanceof BrokerException response)) {

@@ -12,7 +12,8 @@ import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
 import io.pharos.protocol.broker.MessageQueue;
-import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,8 @@ final class TopicSender {
     /** A master that hands its role over still responds. Sending again sooner would store duplicates. */
     private static final Duration FORMER_MASTER_GRACE = Duration.ofMillis(300);
 
+    private static final Duration WINDOW_TIMEOUT = Duration.ofSeconds(1);
+
     private final String topic;
     private final String wireTopic;
     private final ClientContext context;
@@ -53,6 +56,7 @@ final class TopicSender {
     private final TopicCreation creation;
     private final Lane unordered = new Lane();
     private final OrderedLanes ordered = new OrderedLanes();
+    private final GroupLanes tied = new GroupLanes();
     private final QueueSelector selector = new QueueSelector();
     private final Map<Batch, CompletableFuture<?>> inFlight = new HashMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
@@ -60,6 +64,10 @@ final class TopicSender {
     private @Nullable Route route;
     private @Nullable PharosException lastFailure;
 
+    /** Whether the topic has a deduplication window; null until a broker has said so. */
+    private @Nullable Boolean isDeduplicated;
+
+    private boolean isAskingForWindow;
     private boolean ticking;
     private int pending;
 
@@ -80,12 +88,15 @@ final class TopicSender {
                 watch(wireTopic, this::routeChanged);
             }
             pending++;
-            if (send.message.orderingHash() == null) {
-                unordered.add(send);
-                dispatchUnordered(send.startNanos);
-            } else {
+            if (send.message.orderingHash() != null) {
                 ordered.add(send);
                 dispatchOrdered(send.startNanos);
+            } else if (GroupLanes.isTied(send)) {
+                tied.laneOf(send).add(send);
+                dispatchTied(send.startNanos);
+            } else {
+                unordered.add(send);
+                dispatchUnordered(send.startNanos);
             }
             scheduleTick();
         });
@@ -117,6 +128,7 @@ final class TopicSender {
         route = update;
         selector.update(update);
         ordered.update(update, context.clock().monotonicNanos());
+        tied.update(update, context.clock().monotonicNanos());
         inFlight.forEach((batch, response) -> {
             String master = update.master(batch.queue.brokerName());
             if (master != null && !master.equals(batch.broker.address)) {
@@ -131,8 +143,25 @@ final class TopicSender {
 
     private void dispatch() {
         long now = context.clock().monotonicNanos();
+        dispatchTied(now);
         dispatchUnordered(now);
         dispatchOrdered(now);
+    }
+
+    private void dispatchTied(long nowNanos) {
+        if (isAskingForWindow) {
+            return;
+        }
+        tied.forEach((group, lane) -> {
+            while (!lane.isEmpty()) {
+                MessageQueue queue = selector.selectAt(
+                        group, lane.requests == 0 || lane.hasFullBatch(settings.maxBatchBytes()), nowNanos);
+                if (queue == null) {
+                    return;
+                }
+                send(lane, queue, Objects.requireNonNull(selector.brokers().get(group)));
+            }
+        });
     }
 
     private void dispatchUnordered(long nowNanos) {
@@ -170,9 +199,8 @@ final class TopicSender {
                 ? Collections.min(
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
-        CompletableFuture<SendMessage.Answer> request = rpc.callChecked(
-                        broker.address, batch.toRequest(settings), timeout)
-                .thenApply(response -> SendMessage.Answer.from(response.ext()));
+        CompletableFuture<Acknowledgement> request = rpc.callChecked(broker.address, batch.toRequest(settings), timeout)
+                .thenApply(response -> Acknowledgement.of(response.ext(), batch.sends.size()));
         inFlight.put(batch, request);
         guard.when(request, response -> acknowledged(batch, response), failure -> failed(batch, failure));
     }
@@ -188,8 +216,9 @@ final class TopicSender {
         batch.broker.ended(batch.bytes);
     }
 
-    private void acknowledged(Batch batch, SendMessage.Answer response) {
+    private void acknowledged(Batch batch, Acknowledgement response) {
         ended(batch);
+        isDeduplicated = response.isDeduplicated();
         batch.broker.succeeded();
         lastFailure = null;
         List<PendingSend> sends = batch.acknowledge(topic, response);
@@ -220,9 +249,55 @@ final class TopicSender {
                 (isFinal ? rejected : retried).add(send);
             }
         }
-        batch.lane.putBack(retried);
+        if (SendFailure.isUncertain(cause) && !retried.isEmpty() && mustRetryAtSameGroup(batch)) {
+            retried.forEach(send -> send.uncertainAt = batch.queue);
+        }
+        putBack(batch.lane, retried);
         context.metrics().sendRetried(topic, retried.size());
         fail(rejected, () -> failure);
+        dispatch();
+    }
+
+    private void putBack(Lane from, List<PendingSend> sends) {
+        for (int i = sends.size() - 1; i >= 0; i--) {
+            PendingSend send = sends.get(i);
+            Lane lane = send.message.orderingHash() != null
+                    ? from
+                    : GroupLanes.isTied(send) ? tied.laneOf(send) : unordered;
+            lane.putBack(List.of(send));
+        }
+    }
+
+    /** Before the first response, another broker group is asked whether the topic deduplicates. */
+    private boolean mustRetryAtSameGroup(Batch batch) {
+        if (isDeduplicated != null || isAskingForWindow) {
+            return isAskingForWindow || Boolean.TRUE.equals(isDeduplicated);
+        }
+        BrokerWindow other = selector.brokers().entrySet().stream()
+                .filter(broker -> !broker.getKey().equals(batch.queue.brokerName()))
+                .map(Map.Entry::getValue)
+                .findAny()
+                .orElse(null);
+        if (other == null) {
+            return false;
+        }
+        isAskingForWindow = true;
+        guard.when(
+                rpc.call(other.address, new GetDedupWindow(wireTopic), WINDOW_TIMEOUT),
+                response -> windowReceived(response.ext().get(Deduplication.WINDOW_FIELD) != null),
+                failure -> windowReceived(null));
+        return true;
+    }
+
+    private void windowReceived(@Nullable Boolean hasWindow) {
+        isAskingForWindow = false;
+        isDeduplicated = hasWindow == null ? isDeduplicated : hasWindow;
+        if (!Boolean.TRUE.equals(isDeduplicated)) {
+            List<PendingSend> held = tied.removeAll();
+            held.forEach(send -> send.uncertainAt = null);
+            putBack(unordered, held);
+            ordered.all().forEach(lane -> lane.forEach(send -> send.uncertainAt = null));
+        }
         dispatch();
     }
 
@@ -247,6 +322,7 @@ final class TopicSender {
         long now = context.clock().monotonicNanos();
         if (route != null) {
             ordered.update(route, now);
+            tied.update(route, now);
             if (!creation.topicExists() || route.writable().isEmpty()) {
                 context.routes().refresh(wireTopic);
             }
@@ -264,6 +340,7 @@ final class TopicSender {
         inFlight.keySet().forEach(batch -> batch.sends.stream().filter(overdue).forEach(expired::add));
         unordered.remove(overdue, expired);
         ordered.all().forEach(lane -> lane.remove(overdue, expired));
+        tied.all().forEach(lane -> lane.remove(overdue, expired));
         fail(expired, () -> problem != null ? problem : timedOut());
     }
 

@@ -212,6 +212,10 @@ final class Producing {
                                 new Handles.Transaction(target.brokerName(), stored.queueOffset(), physicalOffset)
                                         .text(target.topic()));
                     }
+                    if (stored.transactionId() != null) {
+                        // A repeated idempotency key gets the id of the first message.
+                        entry.setMessageId(stored.transactionId());
+                    }
                     return entry.setStatus(Statuses.OK)
                             .setOffset(stored.queueOffset())
                             .setRecallHandle(Objects.requireNonNullElse(stored.recallHandle(), ""))

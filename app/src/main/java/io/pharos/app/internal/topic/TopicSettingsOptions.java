@@ -1,7 +1,9 @@
 package io.pharos.app.internal.topic;
 
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.protocol.extension.Deduplication;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,19 @@ final class TopicSettingsOptions {
     @Option(names = "--attribute", paramLabel = "KEY=VALUE", description = "For example message.type=FIFO. Repeatable.")
     private Map<String, String> attributes = new TreeMap<>();
 
+    @Option(
+            names = "--dedup",
+            paramLabel = "WINDOW",
+            description = "Stores a message once per id within this time: 1s to 24h, such as 10m, or off.")
+    private @Nullable String dedup;
+
     TopicChange get() {
+        if (dedup != null) {
+            if (Deduplication.parseWindow(dedup) < 0) {
+                throw AdminException.invalid("--dedup must be 1s to 24h, such as 30s, 10m or 2h, or off");
+            }
+            attributes.put(Deduplication.WINDOW_ATTRIBUTE, dedup);
+        }
         return new TopicChange(
                 readQueues == null ? queues : readQueues,
                 writeQueues == null ? queues : writeQueues,

@@ -1,0 +1,37 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.message.SendReceipt;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.ExtFields;
+import java.util.List;
+
+/**
+ * A successful send response.
+ *
+ * @param isDeduplicated whether the topic has a deduplication window on that broker
+ * @param receipts one for each message if any was a duplicate; otherwise empty
+ */
+record Acknowledgement(SendMessage.Answer answer, boolean isDeduplicated, List<Deduplication.Receipt> receipts) {
+
+    static Acknowledgement of(ExtFields fields, int messages) {
+        List<Deduplication.Receipt> receipts = Deduplication.decodeReceipts(fields);
+        if (!receipts.isEmpty() && receipts.size() != messages) {
+            throw new IllegalArgumentException(
+                    "the response has " + receipts.size() + " receipts for " + messages + " messages");
+        }
+        return new Acknowledgement(
+                SendMessage.Answer.from(fields), fields.get(Deduplication.WINDOW_FIELD) != null, receipts);
+    }
+
+    /** Where a message of the request was first stored. */
+    SendReceipt firstReceipt(int index, String sentId, MessageQueue sentTo) {
+        Deduplication.Receipt first = receipts.get(index);
+        return new SendReceipt(
+                first.uniqueKey().isEmpty() ? sentId : first.uniqueKey(),
+                new MessageQueue(sentTo.topic(), sentTo.brokerName(), first.queueId()),
+                first.queueOffset(),
+                answer.recallHandle());
+    }
+}

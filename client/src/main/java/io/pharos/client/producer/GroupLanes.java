@@ -1,0 +1,90 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.internal.Route;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One lane for each broker group, for the unordered messages that deduplication ties to a group: those that the group may have
+ * stored, and those with an idempotency key. Keys are spread by rendezvous hashing, so a group that joins or leaves moves only
+ * its own share. A group without a master keeps its keys long enough to restart. Not thread-safe.
+ */
+final class GroupLanes {
+    private final Map<String, Lane> lanes = new HashMap<>();
+    private final Map<String, Long> missingSince = new HashMap<>();
+
+    /** Holds messages while no group accepts any. */
+    private final Lane unmapped = new Lane();
+
+    private Set<String> groups = Set.of();
+
+    /** Whether a message belongs here, unless it is ordered. */
+    static boolean isTied(PendingSend send) {
+        return send.uncertainAt != null || send.message.idempotencyHash() != null;
+    }
+
+    Lane laneOf(PendingSend send) {
+        String group = send.uncertainAt != null
+                ? send.uncertainAt.brokerName()
+                : groupOf(Objects.requireNonNull(send.message.idempotencyHash()));
+        return group == null ? unmapped : lanes.computeIfAbsent(group, name -> new Lane());
+    }
+
+    /** Producers of all versions must agree on this formula. */
+    private @Nullable String groupOf(int keyHash) {
+        String best = null;
+        long bestScore = Long.MIN_VALUE;
+        for (String group : groups) {
+            long score = ((long) group.hashCode() << Integer.SIZE) | Integer.toUnsignedLong(keyHash);
+            // The finalizer of SplitMix64.
+            score = (score ^ (score >>> 30)) * 0xBF58476D1CE4E5B9L;
+            score = (score ^ (score >>> 27)) * 0x94D049BB133111EBL;
+            score ^= score >>> 31;
+            if (best == null || score > bestScore) {
+                best = group;
+                bestScore = score;
+            }
+        }
+        return best;
+    }
+
+    /** Call it on each route change, and periodically while messages wait. */
+    void update(Route route, long nowNanos) {
+        missingSince.keySet().removeIf(group -> route.master(group) != null);
+        Set<String> updated = new TreeSet<>();
+        route.writable().forEach(queue -> updated.add(queue.brokerName()));
+        Stream.concat(groups.stream(), route.brokers().keySet().stream())
+                .filter(group -> route.master(group) == null
+                        && nowNanos - missingSince.computeIfAbsent(group, name -> nowNanos)
+                                < OrderedLanes.RESTART_NANOS)
+                .forEach(updated::add);
+        if (!updated.equals(groups)) {
+            groups = updated;
+            removeAll().forEach(send -> laneOf(send).add(send));
+        }
+    }
+
+    List<PendingSend> removeAll() {
+        List<PendingSend> waiting = new ArrayList<>();
+        all().forEach(lane -> lane.remove(send -> true, waiting));
+        return waiting;
+    }
+
+    void forEach(BiConsumer<String, Lane> action) {
+        lanes.forEach(action);
+    }
+
+    List<Lane> all() {
+        List<Lane> all = new ArrayList<>(lanes.values());
+        all.add(unmapped);
+        return all;
+    }
+}
