@@ -85,12 +85,16 @@ final class Inspector implements AutoCloseable {
     }
 
     void createTopic(String topic) {
+        createTopic(topic, Map.of());
+    }
+
+    void createTopic(String topic, Map<String, String> attributes) {
         TopicAdmin topics = new TopicAdmin(client);
         eventually("the topic")
                 .untilAsserted(() -> assertThat(topics.create(
                                 new Scope(null, List.of()),
                                 topic,
-                                new TopicChange(QUEUES, QUEUES, null, null, Map.of())))
+                                new TopicChange(QUEUES, QUEUES, null, null, attributes)))
                         .allMatch(Outcome::ok));
     }
 
