@@ -1,0 +1,27 @@
+package io.pharos.protocol.internal.quota;
+
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import java.nio.ByteBuffer;
+
+/** SET_QUOTA (31120): sets the limits in the body. The subject's other limits stay. */
+public record SetQuota(Quota quota) implements Request {
+    public static final RequestSpec<SetQuota> SPEC =
+            new RequestSpec<>(31_120, "SET_QUOTA", command -> new SetQuota(Quota.decode(command.body())));
+
+    public SetQuota {
+        if (quota.limits().isEmpty()) {
+            throw QuotaSubject.invalid("the quota has no limit; give at least one");
+        }
+    }
+
+    @Override
+    public RequestSpec<SetQuota> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return ByteBuffer.wrap(quota.encode());
+    }
+}
