@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.internal.PausableConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,13 +16,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The public face of a channel: what other threads may do with it. What they send is collected in a lock-free list that
  * the event loop empties in one turn, so that answers of many workers share a write.
  */
-final class ChannelConnection implements Connection {
+final class ChannelConnection implements Connection, PausableConnection {
     private static final AtomicReferenceFieldUpdater<ChannelConnection, @Nullable Outbound> OUTBOX =
             AtomicReferenceFieldUpdater.newUpdater(ChannelConnection.class, Outbound.class, "outbox");
     private static final AtomicReferenceFieldUpdater<ChannelConnection, @Nullable CloseCause> CAUSE =
@@ -94,6 +96,15 @@ final class ChannelConnection implements Connection {
     @Override
     public void noticeLossWithin(Duration within) {
         PeerLoss.noticeWithin(context.channel(), within);
+    }
+
+    @Override
+    public void pauseReadingWhile(BooleanSupplier condition) {
+        if (context.executor().inEventLoop()) {
+            handler.pauseReadingWhile(condition);
+        } else {
+            context.executor().execute(() -> handler.pauseReadingWhile(condition));
+        }
     }
 
     @Override

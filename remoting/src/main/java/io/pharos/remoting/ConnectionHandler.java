@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private @Nullable ChannelConnection connection;
     private @Nullable String announcedPeer;
     private @Nullable Pace pace;
+
+    private @Nullable ReadPause readPause;
     private @Nullable InboundThrottle throttle;
     private boolean hidesPeer;
     private int inFlight;
@@ -340,13 +343,23 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     /** Reads, or stops reading, as everything that may hold it up allows. */
     void followReading() {
-        boolean held = isHeldUp() || isThrottled() || (pace != null && pace.holds());
+        boolean held = isHeldUp()
+                || isThrottled()
+                || (pace != null && pace.holds())
+                || (readPause != null && readPause.isActive());
         attached().channel().config().setAutoRead(finishing || !held);
     }
 
     /** Whether no further request is to be served now, not even one that has been read. */
     private boolean isHeldUp() {
         return paused || backlog.isFull();
+    }
+
+    void pauseReadingWhile(BooleanSupplier condition) {
+        if (readPause == null) {
+            readPause = new ReadPause(this, attached().channel(), shared.clock());
+        }
+        readPause.start(condition);
     }
 
     private void begin(RequestRun run) {

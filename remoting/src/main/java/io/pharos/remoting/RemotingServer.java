@@ -26,8 +26,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -336,6 +338,7 @@ public final class RemotingServer implements AutoCloseable {
 
     /** Sets up what was accepted. */
     private final class Accept extends ChannelInitializer<Channel> implements PortGuard {
+        private final Set<Long> guardedPeers = ConcurrentHashMap.newKeySet();
         private final Detector.Setup setup;
         private final TlsContexts tls;
 
@@ -372,10 +375,17 @@ public final class RemotingServer implements AutoCloseable {
                 return null;
             }
             GuardedPeer peer = new GuardedPeer(ctx.channel(), shared, ticket);
+            guardedPeers.add(peer.id());
+            var unused = ctx.channel().closeFuture().addListener(closed -> guardedPeers.remove(peer.id()));
             ctx.pipeline()
                     .addBefore(ctx.name(), null, new Detector(peer, shared, setup.with(applicationProtocol), ticket))
                     .addBefore(ctx.name(), null, peer);
             return peer;
+        }
+
+        @Override
+        public boolean isOpen(long peerId) {
+            return guardedPeers.contains(peerId);
         }
 
         private Admission.@Nullable Ticket admit(Channel channel) {

@@ -26,6 +26,9 @@ public interface PortGuard {
     /** An id that no connection of the server has. */
     long newConnectionId();
 
+    /** Whether the id is that of an admitted {@link Peer} whose channel is still open. */
+    boolean isOpen(long peerId);
+
     /** An admitted connection. The methods mean the same as those of a remoting connection. */
     interface Peer {
         long id();
