@@ -1,0 +1,149 @@
+package io.pharos.broker.quota.internal;
+
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.internal.PausableConnection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Keeps sends within the rates of their user and topic. A send waits before it is stored, so a rejection stores nothing.
+ * A one-way send cannot be rejected: it is stored, and its connection is not read until the debt is paid. Thread-safe.
+ */
+public final class SendThrottle {
+    private static final long MAX_DELAYED_BYTES = 64L << 20;
+
+    /** The heap that a delayed send needs besides its body and properties. */
+    private static final int OVERHEAD_BYTES = 1_024;
+
+    /**
+     * The server slows the reading of all connections while 24 MiB of requests of this size are in progress. They count
+     * several times, so that delayed ones stay well below that.
+     */
+    private static final int LARGE_BYTES = 256 << 10;
+
+    private static final int LARGE_FACTOR = 4;
+
+    private final Throttling shared;
+    private final SendQueues queues;
+    private final long capacityBytes;
+    private final AtomicLong delayedBytes = new AtomicLong();
+
+    public SendThrottle(Throttling shared, long heapBytes) {
+        this.shared = shared;
+        queues = new SendQueues(shared.timer(), shared.clock());
+        capacityBytes = Math.min(MAX_DELAYED_BYTES, heapBytes / 16);
+    }
+
+    /** Whether no send is delayed. */
+    public boolean isIdle() {
+        return queues.isEmpty();
+    }
+
+    public long delayedBytes() {
+        return delayedBytes.get();
+    }
+
+    /** Resumes all delayed sends. */
+    public CompletableFuture<Void> flush() {
+        return queues.flushAll();
+    }
+
+    /**
+     * Passes a send on, now or later.
+     *
+     * @param counted false if another replica counts it; it then only keeps its place after the sender's delayed sends
+     */
+    public CompletionStage<Reply> send(
+            SendMessage send, Exchange exchange, boolean counted, Supplier<CompletionStage<Reply>> handler) {
+        List<Usage> usages = counted ? shared.usages().of(exchange.credential(), send.topic()) : List.of();
+        if (usages.isEmpty() && queues.isEmpty()) {
+            return handler.get();
+        }
+        long now = shared.clock().monotonicNanos();
+        Usages.Debt debt = shared.stopping().getAsBoolean() ? null : Usages.debt(usages, Direction.IN, now);
+        SendQueues.Sender sender = SendQueues.Sender.of(exchange);
+        long queuedNanos = queues.waitNanos(sender, now);
+        boolean oneWay = exchange.command().isOneWay();
+        if (debt != null && oneWay) {
+            shared.stats().delayed(debt.usage(), debt.limit(), 0);
+            pauseReading(exchange, send.topic());
+        }
+        long ownNanos = debt == null || oneWay ? -1 : debt.nanos();
+        if (ownNanos < 0 && queuedNanos < 0) {
+            charge(usages, send, now);
+            return handler.get();
+        }
+        if (debt != null && ownNanos > shared.maxDelayNanos().getAsLong()) {
+            throw rejection(debt, "the send would wait " + TimeUnit.NANOSECONDS.toMillis(ownNanos) + " ms");
+        }
+        long weight = weight(send);
+        AtomicLong share = debt == null ? new AtomicLong() : debt.usage().delayedBytes();
+        boolean fits = hasRoom(share, weight);
+        if (!fits && debt != null && !oneWay) {
+            throw rejection(debt, "the memory for delayed sends is full");
+        }
+        charge(usages, send, now);
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        delayedBytes.addAndGet(weight);
+        share.addAndGet(weight);
+        queues.add(sender, now + Math.max(ownNanos, queuedNanos), () -> {
+            delayedBytes.addAndGet(-weight);
+            share.addAndGet(-weight);
+            Throttling.resume(handler, reply);
+        });
+        if (!fits) {
+            // This send must not be rejected, and must not overtake the earlier ones.
+            queues.flush(sender);
+        } else if (debt != null && !oneWay) {
+            shared.stats().delayed(debt.usage(), debt.limit(), ownNanos);
+        }
+        return reply;
+    }
+
+    /** One user or topic may use half of the capacity. Its first send fits whatever its size. */
+    private boolean hasRoom(AtomicLong share, long weight) {
+        return delayedBytes.get() < capacityBytes && (share.get() == 0 || share.get() + weight <= capacityBytes / 2);
+    }
+
+    private static long bytes(SendMessage send) {
+        return (long) send.body().remaining() + send.properties().length();
+    }
+
+    private static long weight(SendMessage send) {
+        long bytes = bytes(send);
+        return OVERHEAD_BYTES + (bytes < LARGE_BYTES ? bytes : bytes * LARGE_FACTOR);
+    }
+
+    private static void charge(List<Usage> usages, SendMessage send, long nowNanos) {
+        int messages = send.batch() ? Math.max(1, MessageCount.of(List.of(send.body()))) : 1;
+        Usages.charge(usages, Direction.IN, messages, bytes(send), nowNanos);
+    }
+
+    private void pauseReading(Exchange exchange, String topic) {
+        if (exchange.connection() instanceof PausableConnection connection) {
+            String user = exchange.credential();
+            connection.pauseReadingWhile(() -> !shared.stopping().getAsBoolean()
+                    && Usages.debt(
+                                    shared.usages().of(user, topic),
+                                    Direction.IN,
+                                    shared.clock().monotonicNanos())
+                            != null);
+        }
+    }
+
+    /** Producers of Apache RocketMQ 5 try another broker after SYSTEM_BUSY, and gRPC clients back off. */
+    private RequestFailed rejection(Usages.Debt debt, String cause) {
+        shared.stats().rejected(debt.usage(), debt.limit());
+        return new RequestFailed(
+                ResponseCode.SYSTEM_BUSY,
+                debt.usage().exceeded(debt.limit()) + ", and " + cause + "; send more slowly, or raise the quota");
+    }
+}
