@@ -28,6 +28,7 @@ import io.pharos.broker.pull.Pulling;
 import io.pharos.broker.pull.internal.feature.PullFeature;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.queue.internal.feature.QueuesFeature;
+import io.pharos.broker.quota.internal.feature.QuotaFeature;
 import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.feature.ReplicationFeature;
@@ -192,6 +193,7 @@ public final class Broker implements AutoCloseable {
         var tables = new ApacheMaster.Tables(topics, groups, offsets.replicated(), delays);
         var replication = features.add(new ReplicationFeature(
                 context, storage, tables, offsets, nameServers, () -> registry.size() > 0, access));
+        features.add(new QuotaFeature(context, storage, topics, groups, frontEnds));
         features.add(new SettingsFeature(context, storage.state(), nameServers, replication));
     }
 

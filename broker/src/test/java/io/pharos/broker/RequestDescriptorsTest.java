@@ -64,7 +64,7 @@ class RequestDescriptorsTest {
         assertThat(codes(request -> request.plane() == Plane.OPERATOR))
                 .containsExactly(
                         17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 401, 31_040, 31_051,
-                        31_052, 31_053);
+                        31_052, 31_053, 31_120, 31_121);
     }
 
     @Test

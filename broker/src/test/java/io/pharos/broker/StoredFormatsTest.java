@@ -183,7 +183,7 @@ class StoredFormatsTest {
         return response;
     }
 
-    private static void unzip(String resource, Path directory) throws IOException {
+    static void unzip(String resource, Path directory) throws IOException {
         try (ZipInputStream zip =
                 new ZipInputStream(Objects.requireNonNull(StoredFormatsTest.class.getResourceAsStream(resource)))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

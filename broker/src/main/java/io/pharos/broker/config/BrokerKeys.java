@@ -403,6 +403,13 @@ public final class BrokerKeys {
             Use.START,
             "Seconds for which sends are still accepted after the broker or a topic becomes read-only, so"
                     + " that producers can refresh routes.");
+    public static final ConfigKey<Long> QUOTA_MAX_DELAY_MILLIS = number(
+            "quotaMaxDelayMillis",
+            2_000,
+            0,
+            60_000,
+            Use.LIVE,
+            "Longest time for which a quota delays a send; keep it below the producers' timeout.");
     public static final ConfigKey<Long> CONSUMER_LOST_AFTER_MILLIS = number(
             "consumerLostAfterMillis",
             10_000,

@@ -132,6 +132,7 @@ class BrokerConfigTest {
                         permissionGraceSeconds=35
                         probeAfterMillis=5000
                         proxyAllow=*
+                        quotaMaxDelayMillis=2000
                         recallMessageEnable=true
                         refuseDifferentSubscriptions=false
                         refuseDuplicateClientIds=false

@@ -9,6 +9,9 @@ import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.ListQuotas;
+import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.FetchRecord;
 import io.pharos.protocol.internal.replication.FetchSnapshot;
@@ -105,6 +108,9 @@ public final class BrokerRequests {
             ListTimers.SPEC,
             RemoveTimers.SPEC,
             GetDedupWindow.SPEC,
+            SetQuota.SPEC,
+            DeleteQuota.SPEC,
+            ListQuotas.SPEC,
             GetGrpcEndpoint.SPEC,
             GrpcCall.ROUTE,
             GrpcCall.PRODUCER,

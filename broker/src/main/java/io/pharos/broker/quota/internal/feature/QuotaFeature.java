@@ -1,0 +1,181 @@
+package io.pharos.broker.quota.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
+
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.quota.internal.ConnectionQuota;
+import io.pharos.broker.quota.internal.CreationQuota;
+import io.pharos.broker.quota.internal.Creators;
+import io.pharos.broker.quota.internal.QuotaHandlers;
+import io.pharos.broker.quota.internal.QuotaTable;
+import io.pharos.broker.quota.internal.ReadThrottle;
+import io.pharos.broker.quota.internal.SendThrottle;
+import io.pharos.broker.quota.internal.ThrottleStats;
+import io.pharos.broker.quota.internal.Throttling;
+import io.pharos.broker.quota.internal.Usages;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Stage;
+import io.pharos.broker.role.internal.Role;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.GetGroupConfig;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.GrpcCall;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.ListQuotas;
+import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Interceptor;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Quotas of users and topics. While none exists, a request costs one check of that fact. */
+public final class QuotaFeature implements Feature {
+    private static final Duration PRUNE_PERIOD = Duration.ofMinutes(1);
+
+    /** Requests that start work. The others, such as acknowledgements, finish it, and no quota rejects them. */
+    private static final Set<RequestSpec<?>> CONSUMING = Set.of(
+            HeartBeat.SPEC,
+            PullMessage.SPEC,
+            PullMessage.LITE,
+            PopMessage.SPEC,
+            PeekMessage.SPEC,
+            PopNotification.SPEC,
+            GrpcCall.PRODUCER,
+            GrpcCall.CONSUMER);
+
+    private final FeatureContext context;
+    private final Role role;
+    private final QuotaTable table;
+    private final Creators creators;
+    private final Throttling shared;
+    private final SendThrottle sends;
+    private final ReadThrottle reads;
+    private final ConnectionQuota connections;
+    private final CreationQuota creations;
+    private volatile long maxDelayNanos;
+    private volatile boolean stopping;
+
+    public QuotaFeature(FeatureContext context, StorageFeature storage, Topics topics, Groups groups, BrokerCore core) {
+        this.context = context;
+        role = storage.role();
+        table = new QuotaTable(storage.state(), context.memory());
+        creators = new Creators(storage.state(), context.memory());
+        shared = new Throttling(
+                new Usages(table, context.clock()),
+                new ThrottleStats(context.noise(), context.clock()),
+                context.timer(),
+                context.clock(),
+                () -> maxDelayNanos,
+                () -> stopping);
+        sends = new SendThrottle(shared, context.memory().heapBytes());
+        reads = new ReadThrottle(shared);
+        connections = new ConnectionQuota(
+                shared.usages(), shared.stats(), id -> core.portGuard().isOpen(id));
+        creations = new CreationQuota(creators, topics, groups, shared, role::isMaster);
+        configure(context.config().get());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(table);
+        broker.state(creators);
+        new QuotaHandlers(table)
+                .enter(
+                        broker.requests(
+                                operator(SetQuota.SPEC, Action.UPDATE),
+                                operator(DeleteQuota.SPEC, Action.UPDATE),
+                                query(ListQuotas.SPEC)),
+                        broker.pool(Pool.ADMIN));
+        broker.stage(Stage.QUOTA, this::step);
+        broker.onConfigure(this::configure);
+        broker.metrics(metrics -> {
+            shared.stats().register(metrics.server());
+            metrics.server().gauge("pharos_quotas", "Users and topics with a quota.", table::size);
+            metrics.server()
+                    .gauge("pharos_quota_delayed_bytes", "Memory that delayed sends count for.", sends::delayedBytes);
+        });
+        broker.onStart(() -> {
+            var unused = context.background().every(PRUNE_PERIOD, shared.usages()::prune);
+        });
+        broker.onStop(StopStage.LEAVE, report -> stop());
+    }
+
+    private void configure(BrokerConfig config) {
+        maxDelayNanos = TimeUnit.MILLISECONDS.toNanos(config.get(BrokerKeys.QUOTA_MAX_DELAY_MILLIS));
+    }
+
+    private void stop() {
+        stopping = true;
+        if (!sends.isIdle()) {
+            sends.flush().join();
+        }
+    }
+
+    private @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
+        if (descriptor.action() == Action.DELETE) {
+            return (request, exchange, handler) ->
+                    handler.get().whenComplete((reply, failure) -> creations.release(descriptor.resourcesOf(request)));
+        }
+        boolean concerned = descriptor.action() == Action.PUB
+                || descriptor.action() == Action.SUB
+                || descriptor.action() == Action.CREATE
+                || CONSUMING.contains(descriptor.spec())
+                || descriptor.spec().equals(GetGroupConfig.SPEC);
+        if (!concerned) {
+            return null;
+        }
+        return (request, exchange, handler) ->
+                table.isEmpty() && sends.isIdle() ? handler.get() : enforce(descriptor, request, exchange, handler);
+    }
+
+    private CompletionStage<Reply> enforce(
+            RequestDescriptor<?> descriptor,
+            Request request,
+            Exchange exchange,
+            Supplier<CompletionStage<Reply>> handler) {
+        boolean startsWork = request instanceof SendMessage || CONSUMING.contains(descriptor.spec());
+        if (startsWork) {
+            connections.admit(exchange);
+        }
+        // A request that a slave relays passes this stage again on the master, which counts it.
+        boolean servedHere = descriptor.servedBy() == RequestDescriptor.ServedBy.ANY_REPLICA || role.isMaster();
+        boolean rejectable = !exchange.command().isOneWay()
+                && (startsWork || descriptor.action() == Action.CREATE || request instanceof GetGroupConfig);
+        CreationQuota.Excess excess = rejectable ? CreationQuota.Excess.REJECT : CreationQuota.Excess.ALLOW;
+        Supplier<CompletionStage<Reply>> next =
+                servedHere && (rejectable || request instanceof SendMessage || request instanceof SendBack)
+                        ? () -> creations.create(descriptor, request, exchange, excess, handler)
+                        : handler;
+        if (request instanceof SendMessage send) {
+            return sends.send(send, exchange, servedHere, next);
+        }
+        if (servedHere && request instanceof PullMessage pull) {
+            return reads.pull(pull, exchange, next);
+        }
+        return servedHere && request instanceof PopMessage pop ? reads.pop(pop, exchange, next) : next.get();
+    }
+}

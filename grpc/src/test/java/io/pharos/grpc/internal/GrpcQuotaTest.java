@@ -1,0 +1,78 @@
+package io.pharos.grpc.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import apache.rocketmq.v2.Code;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.pharos.base.Clock;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.Map;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GrpcQuotaTest {
+    private static final String DATE = "20260101T000000Z";
+
+    private static void set(GrpcRig rig, QuotaSubject subject, Map<Limit, Long> limits) {
+        assertThat(rig.remoting(new SetQuota(new Quota(subject, limits))).code())
+                .isZero();
+    }
+
+    private static Channel signed(Channel channel, String clientId) throws Exception {
+        Mac mac = Mac.getInstance("HmacSHA1");
+        mac.init(new SecretKeySpec("secret".getBytes(UTF_8), "HmacSHA1"));
+        String signature = HexFormat.of().formatHex(mac.doFinal(DATE.getBytes(UTF_8)));
+        return GrpcRig.withHeaders(
+                channel,
+                clientId,
+                "x-mq-date-time",
+                DATE,
+                "authorization",
+                "MQv2-HMAC-SHA1 Credential=shop, SignedHeaders=x-mq-date-time, Signature=" + signature);
+    }
+
+    @Test
+    void usersQuotaLimitsConnectionsSendsAndReceives(@TempDir Path directory) throws Exception {
+        Path credentials = Files.writeString(
+                directory.resolve("credentials.json"),
+                "{\"credentials\":[{\"accessKey\":\"shop\",\"secretKey\":\"secret\"}]}");
+        Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
+        try (GrpcRig rig = new GrpcRig(
+                directory, Clock.system(), "clientSigned", "true", "credentialsFile", credentials.toString())) {
+            set(rig, QuotaSubject.user("shop"), Map.of(Limit.CONNECTIONS, 1L, Limit.BYTES_OUT, 1L));
+            ManagedChannel first = (ManagedChannel) rig.connectWithoutHeaders();
+            Channel second = signed(rig.connectWithoutHeaders(), "second");
+
+            assertThat(GrpcRig.send(signed(first, "first"), GrpcRig.message("one"))
+                            .getCode())
+                    .isEqualTo(Code.OK);
+            GrpcRig.assertStatus(GrpcRig.send(second, GrpcRig.message("two")), Code.TOO_MANY_REQUESTS, "connections=1");
+            first.shutdownNow();
+            await().until(() -> GrpcRig.send(second, GrpcRig.message("two")).getCode() == Code.OK);
+
+            GrpcRig.Received received = GrpcRig.receive(second, GrpcRig.receiveRequest(60_000, 0));
+            assertThat(received.bodies()).isNotEmpty();
+            set(rig, QuotaSubject.user("shop"), Map.of(Limit.BYTES_IN, 1L));
+            assertThat(GrpcRig.send(second, GrpcRig.message("x".repeat(1_000))).getCode())
+                    .isEqualTo(Code.OK);
+            GrpcRig.assertStatus(GrpcRig.send(second, GrpcRig.message("three")), Code.TOO_MANY_REQUESTS, "bytesIn=1");
+            assertThat(GrpcRig.receive(second, GrpcRig.receiveRequest(60_000, 0))
+                            .bodies())
+                    .isEmpty();
+            assertThat(GrpcRig.ack(second, received.handle()).getStatus().getCode())
+                    .isEqualTo(Code.OK);
+        }
+    }
+}
