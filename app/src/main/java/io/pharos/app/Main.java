@@ -20,6 +20,7 @@ import io.pharos.app.internal.message.TransactionCommand;
 import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
 import io.pharos.app.internal.messaging.ProduceCommand;
+import io.pharos.app.internal.quota.QuotaCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
@@ -113,6 +114,7 @@ public final class Main {
         commands.put("message", MessageCommand::new);
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
+        commands.put("quota", QuotaCommand::new);
         commands.put("cluster", ClusterCommand::new);
         commands.put("replica", ReplicaCommand::new);
         commands.put("doctor", DoctorCommand::new);

@@ -70,6 +70,7 @@ public final class Doctor {
                 address -> contents(address, requireNonNull(views.value().get(address)), fences.value()));
         findings.addAll(disagreements(contents.value()));
         findings.addAll(OpenControllers.examine(client));
+        findings.addAll(QuotaChecks.examine(client, brokers));
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
         examined.value().values().forEach(findings::addAll);

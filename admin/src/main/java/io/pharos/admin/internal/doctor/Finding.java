@@ -16,6 +16,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         REPLICATION,
         SYNC_STATE_SET,
         CONTROLLER,
+        QUOTAS_DIFFER,
         NOT_CHECKED
     }
 }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
@@ -35,7 +36,7 @@ public final class MetadataCopy {
     private final List<Outcome> failures = new ArrayList<>();
 
     /** The topics and groups that were created, and the topics that the target has with other settings. */
-    public record Copied(List<String> topics, List<String> groups, List<String> differingTopics) {}
+    public record Copied(List<String> topics, List<String> groups, List<String> differingTopics, List<String> quotas) {}
 
     private MetadataCopy(BrokerClient source, BrokerClient target) {
         this.source = source;
@@ -51,6 +52,9 @@ public final class MetadataCopy {
     }
 
     private Partial<Copied> run(boolean dryRun) {
+        // Quotas must be in place before clients find the topics.
+        Partial<List<String>> quotas = QuotaAdmin.copy(source, target, dryRun);
+        failures.addAll(quotas.failures());
         GroupTable groupTable = source.groupTable();
         Map<String, GroupConfig> groups = new TreeMap<>(groupTable.groups());
         groups.keySet().removeIf(ResourceNames::isSystemGroup);
@@ -69,7 +73,8 @@ public final class MetadataCopy {
         topics.keySet().removeAll(existing.keySet());
         if (dryRun) {
             return new Partial<>(
-                    new Copied(List.copyOf(topics.keySet()), List.copyOf(groups.keySet()), differing), List.of());
+                    new Copied(List.copyOf(topics.keySet()), List.copyOf(groups.keySet()), differing, quotas.value()),
+                    failures);
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
         List<String> createdGroups = createAll(groups, target::putGroups, target::putGroup);
@@ -79,7 +84,7 @@ public final class MetadataCopy {
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
         copySubscriptionState(groupTable);
         List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
-        return new Partial<>(new Copied(createdTopics, createdGroups, differing), failures);
+        return new Partial<>(new Copied(createdTopics, createdGroups, differing, quotas.value()), failures);
     }
 
     private <T> List<String> createAll(Map<String, T> configs, Consumer<List<T>> createBatch, Consumer<T> createOne) {

@@ -33,6 +33,9 @@ public final class CopyMetadataCommand extends ClientCommand {
                             String action = dryRun ? " to create on " : " created on ";
                             output().line("Topics" + action + to + ": " + names(copied.topics()));
                             output().line("Groups" + action + to + ": " + names(copied.groups()));
+                            if (!copied.quotas().isEmpty()) {
+                                output().line("Quotas" + action + to + ": " + names(copied.quotas()));
+                            }
                             if (!copied.differingTopics().isEmpty()) {
                                 output().line("Topics that keep their own settings there: "
                                         + names(copied.differingTopics()));

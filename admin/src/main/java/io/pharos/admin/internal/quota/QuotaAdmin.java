@@ -1,0 +1,151 @@
+package io.pharos.admin.internal.quota;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.ListQuotas;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Sets, lists and deletes quotas. Each broker group stores its own, so a change goes to all of them. */
+public final class QuotaAdmin {
+    private final Discovery discovery;
+
+    /**
+     * A quota, and the brokers that have it with exactly these limits.
+     *
+     * @param kind {@code user} or {@code topic}
+     * @param name {@code *} for the default of all users
+     * @param limits by {@link Limit#key()}; -1 is unlimited
+     */
+    public record Entry(String kind, String name, Map<String, Long> limits, List<String> brokers) {}
+
+    public QuotaAdmin(AdminClient client) {
+        discovery = new Discovery(client);
+    }
+
+    /** Turns the rejection of an invalid name or limit into an {@link AdminException}. */
+    public static <T> T validated(Supplier<T> input) {
+        try {
+            return input.get();
+        } catch (RequestFailed invalid) {
+            throw AdminException.invalid(invalid.remark());
+        }
+    }
+
+    /** Empty if the broker has no support for quotas. */
+    public static Optional<List<Quota>> read(BrokerClient broker) {
+        return broker.client()
+                .find(
+                        broker.ref().address(),
+                        new ListQuotas(),
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        Quota::decodeAll);
+    }
+
+    public Partial<List<Entry>> list(Scope scope) {
+        return discovery.query(scope, broker -> read(broker).orElse(List.of())).map(byBroker -> {
+            Map<Quota, List<String>> holders = new LinkedHashMap<>();
+            byBroker.forEach((broker, quotas) -> quotas.forEach(quota ->
+                    holders.computeIfAbsent(quota, same -> new ArrayList<>()).add(broker.name())));
+            return holders.entrySet().stream()
+                    .sorted(Comparator.comparing(held -> held.getKey().subject()))
+                    .map(held -> entry(held.getKey(), held.getValue()))
+                    .toList();
+        });
+    }
+
+    private static Entry entry(Quota quota, List<String> brokers) {
+        Map<String, Long> limits = new LinkedHashMap<>();
+        quota.limits().forEach((limit, value) -> limits.put(limit.key(), value));
+        return new Entry(quota.subject().kind().key(), quota.subject().name(), limits, brokers);
+    }
+
+    /** Sets the quota's limits, and keeps the subject's others. */
+    public List<Outcome> set(Scope scope, Quota quota) {
+        SetQuota request = validated(() -> new SetQuota(quota));
+        return discovery.change(select(scope), (broker, quotas) -> {
+            if (quotas.isEmpty()) {
+                throw unsupported(broker);
+            }
+            broker.call(request);
+            return "set " + quota.describe() + " for " + quota.subject();
+        });
+    }
+
+    /** Removes some limits of a subject, or all if none is given. */
+    public List<Outcome> delete(Scope scope, QuotaSubject subject, Set<Limit> limits) {
+        Partial<Map<BrokerClient, Optional<List<Quota>>>> selected = select(scope);
+        if (selected.value().values().stream().noneMatch(quotas -> has(quotas.orElse(List.of()), subject))) {
+            selected.requireComplete();
+            throw AdminException.notFound(
+                    "quota of " + subject.kind().key(), subject.name(), List.of(), "see 'pharos quota list'");
+        }
+        return discovery.change(selected, (broker, quotas) -> {
+            if (!has(quotas.orElse(List.of()), subject)) {
+                return "has no quota for " + subject;
+            }
+            broker.call(new DeleteQuota(subject, limits));
+            return "deleted "
+                    + (limits.isEmpty()
+                            ? "the quota"
+                            : limits.stream().map(Limit::key).sorted().toList()) + " of " + subject;
+        });
+    }
+
+    private static boolean has(List<Quota> quotas, QuotaSubject subject) {
+        return quotas.stream().anyMatch(quota -> quota.subject().equals(subject));
+    }
+
+    private Partial<Map<BrokerClient, Optional<List<Quota>>>> select(Scope scope) {
+        Partial<Map<BrokerClient, Optional<List<Quota>>>> selected = discovery.query(scope, QuotaAdmin::read);
+        scope.requireOneCluster(selected);
+        return selected;
+    }
+
+    private static AdminException unsupported(BrokerClient broker) {
+        return AdminException.rejected(broker.name() + " does not support quotas; it needs a current Pharos broker");
+    }
+
+    /**
+     * Creates the source's quotas on the target, and keeps those that the target has.
+     *
+     * @return the subjects whose quotas were missing
+     */
+    public static Partial<List<String>> copy(BrokerClient source, BrokerClient target, boolean dryRun) {
+        List<Quota> quotas = read(source).orElse(List.of());
+        Optional<List<Quota>> existing = quotas.isEmpty() ? Optional.of(quotas) : read(target);
+        if (existing.isEmpty()) {
+            return new Partial<>(
+                    List.of(),
+                    List.of(new Outcome("quotas", false, unsupported(target).getMessage())));
+        }
+        Set<QuotaSubject> known = existing.get().stream().map(Quota::subject).collect(Collectors.toSet());
+        List<Quota> missing = quotas.stream()
+                .filter(quota -> !known.contains(quota.subject()))
+                .toList();
+        if (!dryRun) {
+            missing.forEach(quota -> target.call(new SetQuota(quota)));
+        }
+        return new Partial<>(
+                missing.stream().map(quota -> quota.subject().toString()).toList(), List.of());
+    }
+}
