@@ -24,6 +24,7 @@ enum ReplicaState {
     GROUPS,
     OFFSETS,
     SETTINGS,
+    QUOTAS,
     QUEUES,
     DELAYS,
     TIMERS,
@@ -35,6 +36,7 @@ enum ReplicaState {
             case TOPICS -> broker.topics();
             case GROUPS -> broker.groups();
             case OFFSETS -> broker.offsets().entries();
+            case QUOTAS -> QuotaLoad.read(broker);
             case SETTINGS -> settings(broker);
             case QUEUES ->
                 broker.topics().values().stream().collect(Collectors.toMap(TopicConfig::name, broker::ranges));

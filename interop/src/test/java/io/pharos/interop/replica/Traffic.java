@@ -22,7 +22,8 @@ final class Traffic implements AutoCloseable {
             PopLoad::new,
             GrpcLoad::new,
             OffsetLoad::new,
-            MetadataLoad::new);
+            MetadataLoad::new,
+            QuotaLoad::new);
 
     private static final String BALLAST = "ballast";
     private static final int BALLAST_BYTES = 100_000;
