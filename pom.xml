@@ -46,7 +46,7 @@
     <!-- Test JVMs per module. Interop tests mostly wait for other processes. -->
     <test.forks>2</test.forks>
     <interop.forks>3</interop.forks>
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
@@ -646,7 +646,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compiles without static analysis. The launcher builds this way; ./verify runs the checks. -->
+    <!-- Builds in a directory of its own, so that ./verify can run the static checks beside the tests. -->
+    <profile>
+      <id>checks</id>
+      <build>
+        <directory>${project.basedir}/target/checks</directory>
+      </build>
+    </profile>
+    <!-- Compiles without static analysis, for the launcher and for the tests of ./verify. -->
     <profile>
       <id>unchecked</id>
       <properties>
