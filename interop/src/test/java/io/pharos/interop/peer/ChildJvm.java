@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  * errors.log} in its folder; agents read the output instead. Safe for use by several threads.
  */
 public final class ChildJvm implements AutoCloseable {
+    /** The optimizing compiler and bytecode verification only slow down these short-lived processes. */
+    static final List<String> QUICK_START =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -54,9 +58,8 @@ public final class ChildJvm implements AutoCloseable {
     static ChildJvm start(Launch launch, boolean outputToFile) {
         List<String> line = new ArrayList<>(launch.prefix());
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
-        // Bytecode verification only slows down the startup of these short-lived processes.
-        line.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
+        line.addAll(QUICK_START);
+        line.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
         line.addAll(List.of("-Duser.home=" + launch.folder(), "-Drocketmq.home.dir=" + launch.folder()));
         line.add("-Djava.io.tmpdir=" + launch.folder());
         line.addAll(launch.options());

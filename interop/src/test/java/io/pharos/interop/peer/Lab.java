@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * processes, the youngest first, and removes the brokers' stores; configurations and logs stay until the next run.
  */
 public final class Lab implements AutoCloseable {
-    private static final String MAIN = "io.pharos.app.Main";
+    static final String MAIN = "io.pharos.app.Main";
 
     /** As the start script has them, as far as they change what a server does. */
     static final List<String> OUR_OPTIONS = List.of(
@@ -78,7 +78,11 @@ public final class Lab implements AutoCloseable {
                         "org.apache.rocketmq.namesrv.NamesrvStartup",
                         List.of("-c", file.toString()))
                 : new ChildJvm.Launch(
-                        home, ownClasspath(), OUR_OPTIONS, MAIN, List.of("nameserver", "-c", file.toString()));
+                        home,
+                        ownClasspath(),
+                        withClassData(OUR_OPTIONS),
+                        MAIN,
+                        List.of("nameserver", "-c", file.toString()));
         NameServer server = new NameServer(launch, port);
         return keep(server, server::close);
     }
@@ -110,8 +114,9 @@ public final class Lab implements AutoCloseable {
 
     /** The same with the class path of another build. */
     public ChildJvm pharos(List<String> prefix, String classpath, List<String> arguments) {
-        ChildJvm child = ChildJvm.start(
-                new ChildJvm.Launch(prefix, home("pharos"), classpath, OUR_OPTIONS, MAIN, arguments), true);
+        List<String> options = classpath.equals(ownClasspath()) ? withClassData(OUR_OPTIONS) : OUR_OPTIONS;
+        ChildJvm child =
+                ChildJvm.start(new ChildJvm.Launch(prefix, home("pharos"), classpath, options, MAIN, arguments), true);
         return keep(child, child::close);
     }
 
@@ -252,11 +257,18 @@ public final class Lab implements AutoCloseable {
         return keep(receiver, receiver::close);
     }
 
-    /** What Pharos needs, and nothing that only its tests need. */
+    /** Adds the class data archive of {@link #ownClasspath} to JVM options. */
+    static List<String> withClassData(List<String> options) {
+        return Stream.concat(options.stream(), Stream.of("-XX:SharedArchiveFile=" + ClassDataArchive.ofPharos()))
+                .toList();
+    }
+
+    /** What Pharos needs, and nothing that only its tests need. The jars come first, as class data sharing requires. */
     public static String ownClasspath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.contains("rocketmq") || entry.contains("rocketmq-proto"))
                 .filter(entry -> !entry.endsWith("test-classes"))
+                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
@@ -312,7 +324,7 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    private static void remove(Path folder) {
+    static void remove(Path folder) {
         if (!Files.exists(folder)) {
             return;
         }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,7 @@ final class PharosBroker {
             throw new UncheckedIOException("cannot write " + file, e);
         }
         @Nullable Island island = spec.island();
-        List<String> options = new ArrayList<>(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
+        List<String> options = Lab.withClassData(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         ChildJvm.Launch launch = new ChildJvm.Launch(
                 island == null ? List.of() : island.prefix(),
                 folder,

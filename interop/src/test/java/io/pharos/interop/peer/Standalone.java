@@ -48,6 +48,8 @@ public final class Standalone implements AutoCloseable {
             Files.createFile(lib.resolveSibling("built"));
             Path script = Files.copy(Path.of("..", "pharos"), home.resolve("pharos"));
             List<String> line = List.of(
+                    "env",
+                    "PHAROS_JAVA_OPTS=" + String.join(" ", ChildJvm.QUICK_START),
                     "bash",
                     script.toString(),
                     "standalone",
