@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,9 @@ class FailoverTest {
     private static final Duration SEND = Duration.ofSeconds(3);
 
     private static final int TOPICS = 10;
-    private static final int PER_TOPIC = 1000;
+    private static final int PER_TOPIC_AND_ROUND = 10;
+    private static final int PER_ROUND = TOPICS * PER_TOPIC_AND_ROUND;
+    private static final int MIN_MESSAGES = Boolean.getBoolean("long.runs") ? 10_000 : 1_000;
 
     private static final Lab LAB = new Lab(FailoverTest.class);
 
@@ -40,7 +43,7 @@ class FailoverTest {
     }
 
     @Test
-    void tenThousandMessagesArriveWhileOneNameServerAfterTheOtherIsKilled() throws Exception {
+    void messagesArriveWhileOneNameServerAfterTheOtherIsKilled() throws Exception {
         NameServer first = LAB.subject(Map.of());
         NameServer second = LAB.subject(Map.of());
         String both = first.address() + ";" + second.address();
@@ -54,26 +57,32 @@ class FailoverTest {
 
         AtomicInteger sent = new AtomicInteger();
         // A stock producer fails a first send when the name server that it has chosen for the topic's route is gone.
-        sendAll(producer, topics, 0, 1, sent);
+        sendRound(producer, topics, sent);
         producer.slowest();
         Stopwatch watch = Stopwatch.start();
         ExecutorService sender = Executors.newSingleThreadExecutor();
-        CompletableFuture<Void> sending =
-                CompletableFuture.runAsync(() -> sendAll(producer, topics, 1, PER_TOPIC, sent), sender);
+        AtomicBoolean restarted = new AtomicBoolean();
+        CompletableFuture<Void> sending = CompletableFuture.runAsync(
+                () -> {
+                    while (!restarted.get() || sent.get() < MIN_MESSAGES) {
+                        sendRound(producer, topics, sent);
+                    }
+                },
+                sender);
         for (NameServer server : List.of(first, second)) {
-            int before = sent.get();
             server.child().kill();
+            int before = sent.get();
             await("sends while a name server is away")
                     .atMost(PATIENCE)
-                    .until(() -> sent.get() > before || sending.isDone());
+                    .until(() -> sent.get() > before + PER_ROUND || sending.isDone());
             server.restart();
         }
+        restarted.set(true);
         sending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         sender.shutdown();
 
-        assertThat(sent).hasValue(TOPICS * PER_TOPIC);
         assertThat(producer.slowest()).isLessThan(SEND.plus(watch.paused()));
-        await("all messages").atMost(PATIENCE).until(() -> consumer.seen() == TOPICS * PER_TOPIC);
+        await("all messages").atMost(PATIENCE).until(() -> consumer.seen() == sent.get());
     }
 
     private static List<String> createTopics(NameServer server) {
@@ -86,11 +95,12 @@ class FailoverTest {
         return topics;
     }
 
-    /** Sends to each topic the messages from one number to another, which is not sent, all numbers being different. */
-    private static void sendAll(StockProducer producer, List<String> topics, int from, int to, AtomicInteger sent) {
-        for (int i = 0; i < TOPICS; i++) {
-            StockProducer.Sent run = producer.send(topics.get(i), i * PER_TOPIC + from, to - from);
-            assertThat(run.failure()).as("first failure on %s", topics.get(i)).isEmpty();
+    /** Sends some messages to each topic. All messages have different numbers. */
+    private static void sendRound(StockProducer producer, List<String> topics, AtomicInteger sent) {
+        for (String topic : topics) {
+            StockProducer.Sent run = producer.send(topic, sent.get(), PER_TOPIC_AND_ROUND);
+            assertThat(run.failure()).as("first failure on %s", topic).isEmpty();
+            assertThat(run.stored()).isEqualTo(PER_TOPIC_AND_ROUND);
             sent.addAndGet(run.stored());
         }
     }
