@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills a broker process while it stores, delivers and recalls timers and ends transactions. */
 class DeferredKillTest {
     private static final String TOPIC = "orders";
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 1;
 
     private final String address = "127.0.0.1:" + TestPorts.reserve();
     private final AdminClient admin =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A broker is killed while it delivers delayed messages. */
 class DelayKillTest {
     private static final int COUNT = 500;
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 1;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test

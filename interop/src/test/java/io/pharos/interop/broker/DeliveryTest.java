@@ -122,7 +122,7 @@ class DeliveryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void whatAListenerRefusesComesAgainAndIsADeadLetterAfterTheConfiguredNumber(Release release) {
         String topic = topic(release + "-refused");
         Receiver receiver = LAB.receiver(release, SERVER.address());
@@ -178,12 +178,8 @@ class DeliveryTest {
         return "%DLQ%" + release + "-" + consumer + "-refused";
     }
 
-    static List<Release> restartedReleases() {
-        return Boolean.getBoolean("long.runs") ? List.of(Release.values()) : List.of(Release.V5_5_0);
-    }
-
     @ParameterizedTest
-    @MethodSource("restartedReleases")
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void offsetsSurviveRestartsOfConsumerAndBroker(Release release) {
         String topic = topic(release + "-restarted");
         Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), release + "-restart-senders");

@@ -82,6 +82,8 @@ class MixedReplicationTest {
     @ParameterizedTest
     @EnumSource(names = {"STOCK", "OLD_STOCK"})
     void apacheSlaveCopiesAPharosMasterAndServesConsumersWithoutIt(Broker.Kind kind) {
+        // Release 5.5.0 polls the master's tables for the first time after a minute.
+        assumeTrue(kind == Broker.Kind.OLD_STOCK || Boolean.getBoolean("long.runs"), "a further combination");
         BrokerSpec group = group("ours-" + kind);
         Broker master = LAB.broker(group.as(Broker.Kind.PHAROS).with("brokerRole", "SYNC_MASTER"))
                 .awaitRegistered(NAME_SERVER);
@@ -95,11 +97,7 @@ class MixedReplicationTest {
         assertThat(haStatus(master)).contains("#SlaveNum\t1", "#InSyncSlaveNum\t1");
         sender.send("sync", topic, COUNT, COUNT);
         assertThat(sender.sent()).hasSize(2 * COUNT).allMatch(Sender.Sent::ok);
-        if (kind == Broker.Kind.STOCK && !Boolean.getBoolean("long.runs")) {
-            // This release polls the master's tables for the first time after a minute.
-            topic(slave);
-            ADMIN.mustSucceed(ADDRESS, "updateSubGroup", "-b", slave.address(), "-g", "readers-" + kind);
-        }
+
         slave.awaiting("the master's tables")
                 .until(() -> Files.readString(slave.child().folder().resolve("store/config/subscriptionGroup.json"))
                         .contains("readers-" + kind));

@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Producers of the original that wait for what a consumer replies. */
 class RequestReplyTest {
@@ -42,7 +42,7 @@ class RequestReplyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void aRequestIsAnsweredUnlessNobodyConsumesItAndALateReplierIsToldThatNobodyWaits(Release release) {
         String unheard = topic(release + "-unheard");
         String answered = topic(release + "-answered");

@@ -213,7 +213,7 @@ class RollingRestartTest {
         String topic = "crash";
         ADMIN.topic(SERVER.address(), topic, 4);
         Map<Release, Receiver> receivers = new EnumMap<>(Release.class);
-        for (Release release : LONG ? List.of(Release.values()) : List.of(Release.V5_5_0)) {
+        for (Release release : Release.ofThisRun()) {
             Receiver receiver = LAB.receiver(release, SERVER.address());
             // None looks for routes just while the broker is away, as few do in half a minute.
             receiver.start("reader", "concurrently", topic + release, topic, "routePollMillis=600000");

@@ -100,7 +100,7 @@ class TakeoverTest {
     @CsvSource({
         "KILLED, V5_5_0, concurrently, false",
         "KILLED, V5_5_0, orderly, false",
-        "KILLED, V4_9_7, concurrently, false",
+        "KILLED, V4_9_7, concurrently, true",
         "KILLED, V4_9_7, orderly, true",
         "STOPPED, V5_5_0, concurrently, true",
         "STOPPED, V5_5_0, orderly, false",

@@ -40,11 +40,11 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Pharos client with Apache's clients and tools, on each kind of broker. Apache's brokers use Apache's name server. */
 @ParameterizedClass
-@EnumSource(Broker.Kind.class)
+@MethodSource("kinds")
 class ClientCompatibilityTest {
     private static Lab lab;
     private static String nameServer;
@@ -58,6 +58,12 @@ class ClientCompatibilityTest {
     private PharosClient client;
     private Producer producer;
     private final Collection<String> seen = new ConcurrentLinkedQueue<>();
+
+    static List<Broker.Kind> kinds() {
+        return Boolean.getBoolean("long.runs")
+                ? List.of(Broker.Kind.values())
+                : List.of(Broker.Kind.STOCK, Broker.Kind.PHAROS);
+    }
 
     @BeforeParameterizedClassInvocation
     static void start(Broker.Kind kind) {

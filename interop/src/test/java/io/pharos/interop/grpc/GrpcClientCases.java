@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the released Java and Node.js clients must be able to do with any cluster. */
@@ -58,6 +59,11 @@ abstract class GrpcClientCases {
     record Cluster(String nameServer, List<String> brokers, String endpoint) {}
 
     abstract Cluster startCluster();
+
+    /** The clients that run the cases beyond plain sends and receives. */
+    List<String> languages() {
+        return List.of("java", "node");
+    }
 
     @BeforeAll
     void start() throws Exception {
@@ -103,8 +109,8 @@ abstract class GrpcClientCases {
         awaitNoLag("cross-" + language, topic);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"java", "node"})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("languages")
     void filtersSelectAndUnacknowledgedMessagesReturn(String language) {
         String topic = topic("Filter-" + language);
         GrpcClient client = clients.get(language);
@@ -119,8 +125,8 @@ abstract class GrpcClientCases {
                 .doesNotHaveDuplicates();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"java", "node"})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("languages")
     void pushConsumersRetryAndThenDeadLetter(String language) {
         String topic = topic("Push-" + language);
         String group = group("push-" + language, false);
@@ -134,8 +140,8 @@ abstract class GrpcClientCases {
         awaitNoLag(group, topic);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"java", "node"})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("languages")
     void fifoOrderHoldsAcrossLanguages(String language) {
         String topic = topic("Fifo-" + language);
         String group = group("fifo-" + language, true);
@@ -162,8 +168,8 @@ abstract class GrpcClientCases {
                 .hasSameSizeAs(cluster.brokers);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"java", "node"})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("languages")
     void timedMessagesArriveLateOrAreRecalled(String language) {
         String topic = topic("Timed-" + language);
         GrpcClient client = clients.get(language);
@@ -180,8 +186,8 @@ abstract class GrpcClientCases {
                         StandardCharsets.UTF_8.decode(info.body()).toString().contains("\"timerCongestNum\":\"0\""));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"java", "node"})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("languages")
     void transactionsCommitRollBackAndAreChecked(String language) {
         String topic = topic("Tx-" + language);
         GrpcClient client = clients.get(language);

@@ -14,6 +14,12 @@ class GrpcStandaloneTest extends GrpcClientCases {
         return new Cluster(standalone.nameServer(), List.of(standalone.broker()), standalone.grpc());
     }
 
+    /** {@link GrpcClusterTest} runs the same cases. */
+    @Override
+    List<String> languages() {
+        return Boolean.getBoolean("long.runs") ? super.languages() : List.of();
+    }
+
     @Test
     void theExamplesPrintWhatTheySent() throws Exception {
         topic("Greetings");

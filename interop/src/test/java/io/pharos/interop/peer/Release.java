@@ -33,6 +33,11 @@ public enum Release {
         this.number = number;
     }
 
+    /** The releases for a case that only repeats itself with the older one: both in the long run, otherwise the newer. */
+    public static List<Release> ofThisRun() {
+        return Boolean.getBoolean("long.runs") ? List.of(values()) : List.of(V5_5_0);
+    }
+
     /** JVM options for its servers, clients and tools. */
     List<String> options() {
         List<String> options = new ArrayList<>(OPTIONS);
