@@ -5,8 +5,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.internal.CertificateNames;
 import io.pharos.remoting.internal.PausableConnection;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,7 +190,7 @@ final class ChannelConnection implements Connection, PausableConnection {
     /** Refuses what comes from now on and fails what waits. Called once, when the channel is gone. */
     void end() {
         Channel channel = context.channel();
-        String reason = "connection to " + peer + " closed: " + endedBy(CloseCause.PEER);
+        String reason = "connection to " + peer + " closed: " + endedBy(CloseCause.PEER) + handshakeFailure();
         Outbound last = OUTBOX.getAndSet(this, Outbound.CLOSED);
         for (Outbound item = last; item != null; item = item.next) {
             item.fail(reason);
@@ -210,6 +213,14 @@ final class ChannelConnection implements Connection, PausableConnection {
     @Override
     public String toString() {
         return "connection[" + id + " " + peer + "]";
+    }
+
+    /** Empty unless the TLS handshake has failed, as for an untrusted certificate or a wrong host name. */
+    private String handshakeFailure() {
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        return tls != null && tls.handshakeFuture().cause() instanceof SSLException failure
+                ? ", TLS handshake failed: " + Quoted.bounded(String.valueOf(failure.getMessage()))
+                : "";
     }
 
     private void wake() {

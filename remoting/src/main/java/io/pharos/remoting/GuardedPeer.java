@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.internal.CertificateNames;
 import io.pharos.remoting.internal.PortGuard;
 import java.net.InetSocketAddress;
 import java.util.Set;

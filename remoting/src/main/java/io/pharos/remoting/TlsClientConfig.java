@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a client. As in the original, the name in a server's certificate is not compared with the address that was
- * called, because brokers are known by addresses: whoever holds a certificate of a trusted authority is believed.
+ * TLS of a client. As in Apache RocketMQ, host names are not verified by default, because brokers are known by addresses:
+ * whoever holds a certificate of a trusted authority is believed. {@link #verifyingHostName()} changes that.
  *
  * @param authServer whether servers must show a trusted certificate; false trusts any server, which hides the traffic
  *     from listeners, not from an impostor
@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param keyPassword of an encrypted key; null for a plain one
  * @param protocols enabled versions; empty for TLS 1.3 and 1.2
  * @param ciphers enabled cipher suites; empty for the JDK's choice
+ * @param verifyHostName whether a server's certificate must name the host or IP address that was called; needs
+ *     {@code authServer}
  */
 public record TlsClientConfig(
         boolean authServer,
@@ -25,10 +27,27 @@ public record TlsClientConfig(
         @Nullable Path key,
         @Nullable String keyPassword,
         List<String> protocols,
-        List<String> ciphers) {
+        List<String> ciphers,
+        boolean verifyHostName) {
 
-    /** Copies the lists. */
+    /** Without host name verification. */
+    public TlsClientConfig(
+            boolean authServer,
+            @Nullable Path trust,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable String keyPassword,
+            List<String> protocols,
+            List<String> ciphers) {
+        this(authServer, trust, certificate, key, keyPassword, protocols, ciphers, false);
+    }
+
+    /** Copies the lists. Throws {@link IllegalArgumentException} for {@code verifyHostName} without {@code authServer}. */
     public TlsClientConfig {
+        if (verifyHostName && !authServer) {
+            throw new IllegalArgumentException(
+                    "host name verification needs verified certificates; use TlsClientConfig.trusting");
+        }
         protocols = List.copyOf(protocols);
         ciphers = List.copyOf(ciphers);
     }
@@ -45,7 +64,12 @@ public record TlsClientConfig(
 
     /** The same with a certificate of its own, whose key is not encrypted. */
     public TlsClientConfig withCertificate(Path ownCertificate, Path ownKey) {
-        return new TlsClientConfig(authServer, trust, ownCertificate, ownKey, null, protocols, ciphers);
+        return new TlsClientConfig(authServer, trust, ownCertificate, ownKey, null, protocols, ciphers, verifyHostName);
+    }
+
+    /** The same, but a server's certificate must name the host or IP address that was called, as in HTTPS. */
+    public TlsClientConfig verifyingHostName() {
+        return new TlsClientConfig(authServer, trust, certificate, key, keyPassword, protocols, ciphers, true);
     }
 
     @Override

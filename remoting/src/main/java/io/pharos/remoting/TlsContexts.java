@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.ReferenceCountUtil;
 import io.pharos.base.Scheduler;
+import io.pharos.remoting.internal.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,11 +94,11 @@ final class TlsContexts {
     /** The context of a client; always the JDK's TLS, as the original's clients. */
     static SslContext ofClient(TlsClientConfig config) throws IOException {
         try {
-            // Names are not compared, see TlsClientConfig; the library's default would.
+
             SslContextBuilder builder = SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)
                     .protocols(config.protocols().isEmpty() ? MODERN : config.protocols())
-                    .endpointIdentificationAlgorithm(null);
+                    .endpointIdentificationAlgorithm(config.verifyHostName() ? "HTTPS" : null);
             if (!config.ciphers().isEmpty()) {
                 builder.ciphers(config.ciphers());
             }

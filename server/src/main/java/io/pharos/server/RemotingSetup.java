@@ -57,7 +57,8 @@ public final class RemotingSetup {
                 path(config, ServerKeys.TLS_CLIENT_KEY),
                 emptyToNull(config.get(ServerKeys.TLS_CLIENT_PASSWORD)),
                 list(config.get(ServerKeys.TLS_PROTOCOLS)),
-                list(config.get(ServerKeys.TLS_CIPHERS))));
+                list(config.get(ServerKeys.TLS_CIPHERS)),
+                config.get(ServerKeys.TLS_VERIFY_HOST_NAME)));
     }
 
     private static TlsConfig tls(Settings config) {

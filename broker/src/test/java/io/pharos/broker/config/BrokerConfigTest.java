@@ -159,6 +159,7 @@ class BrokerConfigTest {
                         timerStopDequeue=false
                         timerWheelEnable=true
                         tls.client.authServer=false
+                        tls.client.verifyHostName=false
                         tls.config.file=/nowhere
                         tls.enable=false
                         tls.server.authClient=false

@@ -137,6 +137,11 @@ public final class ServerKeys {
             "tls.client.trustCertPath",
             "",
             "PEM file with the authorities that other servers are checked against; by default those of the JDK.");
+    public static final ConfigKey<Boolean> TLS_VERIFY_HOST_NAME = flag(
+            "tls.client.verifyHostName",
+            false,
+            Use.PLACE,
+            "Certificates of other servers must name the host that was called; needs tls.client.authServer.");
     public static final ConfigKey<String> TLS_CIPHERS =
             text("tls.ciphers", "", Use.PLACE, "Cipher suites, separated by commas.");
     public static final ConfigKey<String> TLS_PROTOCOLS =

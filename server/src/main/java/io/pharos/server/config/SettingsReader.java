@@ -214,6 +214,10 @@ public final class SettingsReader {
         if (!settings.get(ServerKeys.PEER_ACCESS_KEY).isEmpty() && !hasFile) {
             problem("peerAccessKey needs credentialsFile, which has its secret");
         }
+        if (settings.get(ServerKeys.TLS_VERIFY_HOST_NAME) && !settings.get(ServerKeys.TLS_AUTH_SERVER)) {
+            problem(
+                    "tls.client.verifyHostName=true needs tls.client.authServer=true, because anyone can make a certificate with any name");
+        }
         boolean verifies = settings.get(ServerKeys.TLS_AUTH_CLIENT)
                 && !settings.get(ServerKeys.TLS_TRUST).isEmpty()
                 && !settings.get(ServerKeys.TLS_CLIENT_AUTH).equals("none");

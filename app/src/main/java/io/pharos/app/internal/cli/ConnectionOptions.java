@@ -69,6 +69,12 @@ final class ConnectionOptions {
     @Option(names = "--tls-insecure", order = 108, description = "Does not verify server certificates.")
     private boolean insecure;
 
+    @Option(
+            names = "--tls-verify-host",
+            order = 109,
+            description = "Requires that a server's certificate names the host that was called.")
+    private boolean verifyHost;
+
     AdminConfig resolve(Map<String, String> variables) {
         return new AdminConfig(addresses(variables), timeout, tls(variables), credential());
     }
@@ -94,7 +100,10 @@ final class ConnectionOptions {
         if (insecure && authorities != null) {
             throw AdminException.invalid("--tls-insecure and --tls-ca exclude each other");
         }
-        if (!tls && !insecure && authorities == null && certificate == null) {
+        if (insecure && verifyHost) {
+            throw AdminException.invalid("--tls-insecure and --tls-verify-host exclude each other");
+        }
+        if (!tls && !insecure && !verifyHost && authorities == null && certificate == null) {
             return null;
         }
         return new TlsClientConfig(
@@ -104,7 +113,8 @@ final class ConnectionOptions {
                 key,
                 variables.get("PHAROS_TLS_KEY_PASSWORD"),
                 List.of(),
-                List.of());
+                List.of(),
+                verifyHost);
     }
 
     private @Nullable Credential credential() {

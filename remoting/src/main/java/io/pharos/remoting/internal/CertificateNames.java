@@ -1,4 +1,4 @@
-package io.pharos.remoting;
+package io.pharos.remoting.internal;
 
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.Certificate;
@@ -15,14 +15,14 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** The names in the certificate that a TLS peer showed. */
-final class CertificateNames {
+public final class CertificateNames {
     /** Kinds of alternative names whose values are texts: e-mail, DNS, URI, address (RFC 5280, 4.2.1.6). */
     private static final Set<Integer> TEXTS = Set.of(1, 2, 6, 7);
 
     private CertificateNames() {}
 
     /** The names; empty without TLS, before its handshake is over, and for a peer without a certificate. */
-    static Set<String> of(@Nullable SslHandler tls) {
+    public static Set<String> of(@Nullable SslHandler tls) {
         if (tls == null) {
             return Set.of();
         }
@@ -34,7 +34,7 @@ final class CertificateNames {
         }
     }
 
-    static Set<String> of(X509Certificate certificate) {
+    public static Set<String> of(X509Certificate certificate) {
         Set<String> names = new HashSet<>();
         try {
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {

@@ -1,4 +1,4 @@
-package io.pharos.remoting;
+package io.pharos.remoting.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** Reads certificates and private keys in PEM form. Stateless. */
-final class PemFiles {
+public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]*)-----END ");
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
@@ -33,7 +33,7 @@ final class PemFiles {
     private PemFiles() {}
 
     /** The certificates of a file's content, at least one, in its order. */
-    static X509Certificate[] certificates(byte[] pem) throws IOException, GeneralSecurityException {
+    public static X509Certificate[] certificates(byte[] pem) throws IOException, GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
         try (ByteArrayInputStream in = new ByteArrayInputStream(pem)) {
             for (Certificate certificate :
@@ -48,7 +48,8 @@ final class PemFiles {
     }
 
     /** The private key of a file's content: PKCS#8, encrypted when there is a password. */
-    static PrivateKey privateKey(byte[] pem, @Nullable String password) throws IOException, GeneralSecurityException {
+    public static PrivateKey privateKey(byte[] pem, @Nullable String password)
+            throws IOException, GeneralSecurityException {
         Matcher block = KEY.matcher(new String(pem, StandardCharsets.US_ASCII));
         if (!block.find()) {
             throw new GeneralSecurityException("no PKCS#8 private key in the file (BEGIN PRIVATE KEY)");
@@ -67,7 +68,7 @@ final class PemFiles {
     }
 
     /** Fails when the key is not that of the certificate, as it happens between the copies of two files. */
-    static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+    public static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
         String algorithm = switch (key.getAlgorithm().toUpperCase(Locale.ROOT)) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
