@@ -109,13 +109,20 @@ public final class Controller implements AutoCloseable {
             elector = new Elector(new RaftStore(), known, this::execute, clock, this::refusesConnections);
             PeerFilter filter =
                     new PeerFilter(voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
+            var tls = RaftTls.of(config, new LogLimiter(clock, "refused Raft certificates", CHECK_PERIOD, 1));
             Path raft = root.resolve("ratis");
             formation = new Formation(
                     voters,
                     raft,
                     peers,
                     how -> new RaftNode(
-                            voters, how, raft, bind, new RatisStateMachine(state, () -> execute(this::tick)), filter),
+                            voters,
+                            how,
+                            raft,
+                            bind,
+                            new RatisStateMachine(state, () -> execute(this::tick)),
+                            filter,
+                            tls),
                     clock);
             opened.push(listen(config, access, clock));
         } catch (IOException | RuntimeException failure) {

@@ -18,6 +18,7 @@ import java.util.logging.Logger;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -65,7 +66,14 @@ final class RaftNode implements AutoCloseable {
         RECOVER
     }
 
-    RaftNode(Voters voters, Start how, Path directory, String bindAddress, RatisStateMachine machine, PeerFilter filter)
+    RaftNode(
+            Voters voters,
+            Start how,
+            Path directory,
+            String bindAddress,
+            RatisStateMachine machine,
+            PeerFilter filter,
+            @Nullable GrpcTlsConfig tls)
             throws IOException {
         this.voters = voters;
         this.machine = machine;
@@ -75,6 +83,9 @@ final class RaftNode implements AutoCloseable {
         ExitUtils.disableSystemExit();
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> builder.intercept(filter));
+        if (tls != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, tls);
+        }
         // A recovered node has its group in its log. Without one, it must not count itself among voters.
         List<RaftPeer> peers = how == Start.JOIN
                 ? List.of()

@@ -20,6 +20,7 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.internal.PemFiles;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.KeyCatalog;
@@ -28,14 +29,17 @@ import io.pharos.server.config.SettingsReader;
 import io.pharos.server.internal.RemotingPeers;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.ManualClock;
+import io.pharos.testkit.TestCertificate;
 import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +51,12 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroup;
@@ -184,6 +194,103 @@ class ControllerTest {
         assertThat(register("g", 3).masterEpoch()).isGreaterThan(epoch + 2);
     }
 
+    private static String[] raftTls(TestCertificate own, Path trusted, String... more) {
+        return Stream.concat(
+                        Stream.of(
+                                "controllerRaftTls",
+                                "true",
+                                "tls.server.certPath",
+                                own.certificate().toString(),
+                                "tls.server.keyPath",
+                                own.key().toString(),
+                                "tls.server.trustCertPath",
+                                trusted.toString()),
+                        Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    /** The procedure of docs/security.md. */
+    @Test
+    void raftTlsIsTurnedOnByRestartsInTurnAndChecksItsPeers() throws Exception {
+        TestCertificate own = TestCertificate.create(folder, "controller");
+        TestCertificate application = TestCertificate.create(folder, "application");
+        TestCertificate stranger = TestCertificate.create(folder, "stranger");
+        Path trusted = Files.writeString(
+                folder.resolve("trusted.pem"),
+                Files.readString(own.certificate()) + Files.readString(application.certificate()));
+        String[] named = raftTls(own, trusted, "controllerPeerCertificates", "controller");
+        startAll();
+        long epoch = register("g", 1).masterEpoch();
+        for (int number = 0; number < 3; number++) {
+            running.remove(number).close();
+            start(number, named);
+            assertThat(register("g", 2 + number).masterEpoch()).isGreaterThan(epoch + number);
+        }
+
+        assertThat(raftPortAccepts(own, own)).isTrue();
+        assertThat(raftPortAccepts(own, null)).isFalse();
+        assertThat(raftPortAccepts(own, stranger)).isFalse();
+        assertThat(raftPortAccepts(own, application)).isFalse();
+
+        TestCertificate renewed =
+                TestCertificate.create(Files.createDirectory(folder.resolve("renewed")), "controller");
+        Files.writeString(trusted, Files.readString(own.certificate()) + Files.readString(renewed.certificate()));
+        assertThat(raftPortAccepts(own, renewed)).isTrue();
+
+        try (LogLines log = new LogLines(RaftTls.class.getName())) {
+            running.remove(1).close();
+            running.remove(2).close();
+            start(2, raftTls(own, trusted, "tls.client.authServer", "true", "tls.client.verifyHostName", "true"));
+            await().untilAsserted(() -> assertThat(
+                            log.of("certificate of a Raft peer refused").toString())
+                    .contains("subject alternative names"));
+        }
+    }
+
+    /** An HTTP/2 server sends its settings once it has accepted the handshake. */
+    private boolean raftPortAccepts(TestCertificate server, TestCertificate shown) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry("server", PemFiles.certificates(Files.readAllBytes(server.certificate()))[0]);
+        char[] password = "test".toCharArray();
+        if (shown != null) {
+            store.setKeyEntry(
+                    "own",
+                    shown.pair().getPrivate(),
+                    password,
+                    PemFiles.certificates(Files.readAllBytes(shown.certificate())));
+        }
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, password);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory()
+                .createSocket("127.0.0.1", Voters.of(settings(0)).raftPort())) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {"h2"});
+            socket.setSSLParameters(parameters);
+            socket.setSoTimeout(60_000);
+            return socket.getInputStream().read() >= 0;
+        } catch (SSLException | SocketException refused) {
+            return false;
+        }
+    }
+
+    @Test
+    void raftTlsWithoutUsableFilesFailsTheStartup() throws Exception {
+        TestCertificate own = TestCertificate.create(folder, "controller");
+        assertThatThrownBy(() -> start(0, "controllerRaftTls", "true"))
+                .hasMessageContaining("tls.server.trustCertPath");
+        assertThatThrownBy(() -> start(0, "controllerPeerCertificates", "a"))
+                .hasMessageContaining("controllerRaftTls=true");
+        assertThatThrownBy(() -> start(0, "tls.client.verifyHostName", "true"))
+                .hasMessageContaining("tls.client.authServer=true");
+        assertThatThrownBy(() -> start(0, raftTls(own, folder.resolve("missing.pem"))))
+                .hasMessageContaining("missing.pem");
+    }
+
     @Test
     void emptyVotersFormNoGroupWithoutTheThird() throws Exception {
         start(0);
@@ -227,7 +334,7 @@ class ControllerTest {
         Path directory = folder.resolve("ratis");
         Formation.Launcher launcher = how -> {
             machines.add(0, new RatisStateMachine(new ControllerState(), () -> {}));
-            return new RaftNode(voters, how, directory, "127.0.0.1", machines.get(0), filter);
+            return new RaftNode(voters, how, directory, "127.0.0.1", machines.get(0), filter, null);
         };
         Formation formation = new Formation(voters, directory, new RemotingPeers(client, null), launcher, clock);
         formation.stepIfDue();
@@ -267,7 +374,7 @@ class ControllerTest {
         ByteArrayOutputStream logged = new ByteArrayOutputStream();
         StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
         Logger.getLogger("").addHandler(handler);
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter)) {
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null)) {
             for (int i = 0; i < 100; i++) {
                 try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), voters.raftPort())) {
                     probe.getOutputStream()
@@ -290,7 +397,7 @@ class ControllerTest {
         PeerFilter filter = new PeerFilter(
                 elsewhere, AddressList.parse("127.0.0.0/8"), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
         RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter);
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
                 RaftClient peer = raftClient(voters)) {
             assertThat(peer.getGroupManagementApi(RaftPeerId.valueOf("n0"))
                             .list()
@@ -337,7 +444,7 @@ class ControllerTest {
         PeerFilter filter =
                 new PeerFilter(elsewhere, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
         RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter);
+        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
                 RaftClient stranger = raftClient(voters)) {
             assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0"))
                             .list())
