@@ -1,0 +1,64 @@
+package io.pharos.protocol.internal.access;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CHECK_ACCESS (31103): the broker's decision on an action of a user, as an {@link Answer} in the header.
+ *
+ * @param sourceIp the user's address; null for that of this request
+ */
+public record CheckAccess(
+        String user,
+        AclAction action,
+        AclResource resource,
+        @Nullable String sourceIp) implements Request {
+    public static final RequestSpec<CheckAccess> SPEC = new RequestSpec<>(31_103, "CHECK_ACCESS", CheckAccess::decode);
+
+    /** {@code reason} names the deciding entry. */
+    public record Answer(boolean allowed, String reason) {
+        public static Answer from(ExtFields ext) {
+            FieldReader fields = new FieldReader("CHECK_ACCESS", ext);
+            return new Answer(fields.flag("allowed"), fields.text("reason"));
+        }
+
+        public ExtFields toExt() {
+            return ExtFields.builder()
+                    .put("allowed", Boolean.toString(allowed))
+                    .put("reason", reason)
+                    .build();
+        }
+    }
+
+    private static CheckAccess decode(Command command) {
+        FieldReader fields = new FieldReader("CHECK_ACCESS", command.ext());
+        try {
+            return new CheckAccess(
+                    fields.text("username"),
+                    AclAction.parse(fields.text("action")),
+                    AclResource.parse(fields.text("resource")),
+                    fields.optionalText("sourceIp"));
+        } catch (IllegalArgumentException invalid) {
+            throw Bodies.invalid(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    @Override
+    public RequestSpec<CheckAccess> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put("username", user)
+                .put("action", action.toString())
+                .put("resource", resource.toString())
+                .put("sourceIp", sourceIp)
+                .build();
+    }
+}
