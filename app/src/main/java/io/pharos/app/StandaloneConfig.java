@@ -7,6 +7,7 @@ import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.KeyCatalog;
 import io.pharos.server.config.ServerKeys;
+import io.pharos.server.config.internal.SecretKeys;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,11 @@ record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path fol
             if (broker.isSet(key) && !PER_SERVER.contains(key)) {
                 own.put(key.name(), String.valueOf(broker.get(key)));
             }
+        }
+        if (broker.get(ServerKeys.AUTHENTICATION) && !SecretKeys.signsAsServer(broker)) {
+            // Without a server's credential, only the broker of this machine can be trusted.
+            own.remove(ServerKeys.AUTHENTICATION.name());
+            own.putIfAbsent(ServerKeys.BROKER_ALLOW.name(), ServerKeys.OPERATOR_ALLOW.defaultValue());
         }
         own.put("dataDir", folder.resolve("nameserver").toString());
         flags.forEach((name, value) -> {

@@ -44,7 +44,14 @@ class ConfigSourcesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"clientSigned=yes", "tls.server.mode=enforce", "aclEnable=true # on", "listenPort=99999"})
+    @ValueSource(
+            strings = {
+                "clientSigned=yes",
+                "tls.server.mode=enforce",
+                "aclEnable=yes",
+                "authenticationEnabled=on",
+                "listenPort=99999"
+            })
     void securitySettingsAndPortsAreNeverGuessed(String line) throws IOException {
         assertThat(run("broker", "-p", "-c", file(line, "UTF-8"))).isEqualTo(ServerRun.FAILED);
         assertThat(err.toString()).contains(line.substring(0, line.indexOf('=')));

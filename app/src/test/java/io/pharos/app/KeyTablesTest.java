@@ -3,6 +3,7 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.controller.internal.ControllerKeys;
 import io.pharos.nameserver.config.NameServerKeys;
@@ -31,8 +32,9 @@ class KeyTablesTest {
     }
 
     @Test
-    void replicationAndControllerKeysAreDocumented() throws IOException {
+    void keysOfFeaturesAreDocumented() throws IOException {
         assertThat(documented("Replication keys")).containsExactlyElementsOf(rows(ReplicationKeys.ALL));
+        assertThat(documented("Access control keys")).containsExactlyElementsOf(rows(AccessKeys.ALL));
         assertThat(documented("Controller keys")).containsExactlyElementsOf(rows(ControllerKeys.ALL));
     }
 

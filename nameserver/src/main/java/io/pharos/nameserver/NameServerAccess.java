@@ -9,6 +9,7 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.access.AccessRules;
 import io.pharos.server.access.Credentials;
+import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,13 @@ record NameServerAccess(
      */
     static NameServerAccess of(NameServerConfig config, NameServerMetrics metrics, Clock clock, Scheduler disk)
             throws IOException {
-        AccessSetup setup = AccessSetup.of(config, NameServerPlanes.ALL, clock, disk);
+        boolean brokerSigned = config.get(ServerKeys.BROKER_SIGNED) || config.get(ServerKeys.AUTHENTICATION);
+        AccessSetup setup = AccessSetup.of(config, NameServerPlanes.ALL, clock, disk, brokerSigned);
         Supplier<Credentials> credentials = setup.credentials();
+        if (brokerSigned && credentials == null) {
+            throw new IOException("authenticationEnabled=true lets only a server's credential register, and there is"
+                    + " none; give all servers the same innerClientAuthenticationCredentials");
+        }
         Ownership owners = new Ownership(credentials == null ? () -> Credentials.NONE : credentials);
         setup.show(metrics, owners::refusals);
         return new NameServerAccess(setup.rules(), owners, setup.peerCredential());

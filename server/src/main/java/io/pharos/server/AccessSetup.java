@@ -12,12 +12,14 @@ import io.pharos.server.access.Planes;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
+import io.pharos.server.config.internal.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +45,18 @@ public record AccessSetup(
      * @throws IOException when the credentials cannot be used
      */
     public static AccessSetup of(Settings config, Planes planes, Clock clock, Scheduler disk) throws IOException {
-        Supplier<Credentials> credentials = null;
+        return of(config, planes, clock, disk, config.get(ServerKeys.BROKER_SIGNED));
+    }
+
+    /** The same for a server that decides itself whether the broker plane needs signatures. */
+    public static AccessSetup of(Settings config, Planes planes, Clock clock, Scheduler disk, boolean brokerSigned)
+            throws IOException {
+        SecretKeys.Pair shared = sharedCredential(config);
+        UnaryOperator<Credentials> complete = known -> shared == null ? known : known.plus(shared.credential());
+        Credentials withoutFile = complete.apply(Credentials.NONE);
+        Supplier<Credentials> credentials = shared == null ? null : () -> withoutFile;
         if (!config.get(ServerKeys.CREDENTIALS_FILE).isEmpty()) {
-            CredentialsFile file = CredentialsFile.open(Path.of(config.get(ServerKeys.CREDENTIALS_FILE)));
+            CredentialsFile file = CredentialsFile.open(Path.of(config.get(ServerKeys.CREDENTIALS_FILE)), complete);
             Scheduler.Cancellation unused = disk.every(RELOAD_PERIOD, file::reload);
             credentials = file::current;
         }
@@ -58,21 +69,16 @@ public record AccessSetup(
                                 config,
                                 "client",
                                 ServerKeys.CLIENT_ALLOW,
-                                ServerKeys.CLIENT_SIGNED,
+                                config.get(ServerKeys.CLIENT_SIGNED),
                                 ServerKeys.CLIENT_CERTIFICATES),
                         Plane.BROKER,
-                        rule(
-                                config,
-                                "broker",
-                                ServerKeys.BROKER_ALLOW,
-                                ServerKeys.BROKER_SIGNED,
-                                ServerKeys.BROKER_CERTIFICATES),
+                        rule(config, "broker", ServerKeys.BROKER_ALLOW, brokerSigned, ServerKeys.BROKER_CERTIFICATES),
                         Plane.OPERATOR,
                         rule(
                                 config,
                                 "operator",
                                 ServerKeys.OPERATOR_ALLOW,
-                                ServerKeys.OPERATOR_SIGNED,
+                                config.get(ServerKeys.OPERATOR_SIGNED),
                                 ServerKeys.OPERATOR_CERTIFICATES)),
                 credentials,
                 new LogLimiter(clock, "requests that are not allowed", LOG_PERIOD, LOG_LINES));
@@ -91,11 +97,21 @@ public record AccessSetup(
                 () -> rules.refusals() + others.getAsLong());
     }
 
+    private static SecretKeys.@Nullable Pair sharedCredential(Settings config) throws IOException {
+        try {
+            return SecretKeys.read(config, ServerKeys.SERVER_CREDENTIAL, "accessKey", "secretKey");
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException(ServerKeys.SERVER_CREDENTIAL + ": " + malformed.getMessage(), malformed);
+        }
+    }
+
     private static @Nullable Supplier<Credential> peerCredential(
             Settings config, @Nullable Supplier<Credentials> current) throws IOException {
         String accessKey = config.get(ServerKeys.PEER_ACCESS_KEY);
         if (accessKey.isEmpty() || current == null) {
-            return null;
+            SecretKeys.Pair shared = sharedCredential(config);
+            Credential credential = shared == null ? null : shared.credential();
+            return credential == null ? null : () -> credential;
         }
         Credentials.Entry first = current.get().find(accessKey);
         if (first == null) {
@@ -110,11 +126,7 @@ public record AccessSetup(
     }
 
     private static AccessRules.Rule rule(
-            Settings config,
-            String name,
-            ConfigKey<String> allow,
-            ConfigKey<Boolean> signed,
-            ConfigKey<String> certificates) {
-        return new AccessRules.Rule(name, config.addresses(allow), config.get(signed), config.names(certificates));
+            Settings config, String name, ConfigKey<String> allow, boolean signed, ConfigKey<String> certificates) {
+        return new AccessRules.Rule(name, config.addresses(allow), signed, config.names(certificates));
     }
 }

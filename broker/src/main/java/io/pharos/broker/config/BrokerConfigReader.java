@@ -1,5 +1,6 @@
 package io.pharos.broker.config;
 
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
@@ -34,7 +35,8 @@ public final class BrokerConfigReader {
     private static final KeyCatalog KEYS = KeyCatalog.of(
             "broker",
             BrokerKeys.class,
-            Stream.concat(ReplicationKeys.ALL.stream(), OriginalKeys.ALL.stream())
+            Stream.of(ReplicationKeys.ALL, AccessKeys.ALL, OriginalKeys.ALL)
+                    .<ConfigKey<?>>flatMap(List::stream)
                     .toList());
 
     private static final long PORT = 10_911;
@@ -47,6 +49,7 @@ public final class BrokerConfigReader {
 
     private final SettingsReader settings = new SettingsReader(KEYS);
     private @Nullable String nameServers;
+    private @Nullable String plainAclFile;
 
     /** From system properties. As in Apache RocketMQ, these win over the file. */
     private final Map<String, String> diskRatios = new HashMap<>();
@@ -58,6 +61,7 @@ public final class BrokerConfigReader {
         Map<String, String> shared = new HashMap<>(properties);
         nameServers = properties.getOrDefault(NAME_SERVERS_PROPERTY, nameServers);
         shared.remove(NAME_SERVERS_PROPERTY);
+        plainAclFile = shared.remove("rocketmq.acl.plain.file");
         String zone = shared.remove("rocketmq.zone");
         if (zone != null) {
             settings.set(BrokerKeys.ZONE_NAME, zone, "system property rocketmq.zone");
@@ -182,6 +186,13 @@ public final class BrokerConfigReader {
         if (!List.of("DISABLE", "PROM").contains(settings.get(BrokerKeys.METRICS_EXPORTER_TYPE))) {
             settings.remark("key metricsExporterType has no effect unless it is PROM; scrape metricsPort instead");
         }
+        if (plainAclFile != null) {
+            // Apache RocketMQ appends the property to its home directory.
+            settings.setDefault(
+                    AccessKeys.PLAIN_ACL_FILE,
+                    Path.of(settings.get(ServerKeys.ROCKETMQ_HOME), plainAclFile)
+                            .toString());
+        }
         Host host = host();
         settings.setDefault(BrokerKeys.STORE_PATH_ROOT_DIR, root().toString());
         settings.setDefault(
@@ -228,6 +239,7 @@ public final class BrokerConfigReader {
         List<String> problems = new ArrayList<>(OriginalKeys.refused(config));
         checkNames(config, problems);
         problems.addAll(ReplicationKeys.problems(config, config.get(BrokerKeys.BROKER_ROLE)));
+        problems.addAll(AccessKeys.problems(config));
         checkAnswerTime(config, problems);
         long stuckAfter = config.get(BrokerKeys.STUCK_QUEUE_SECONDS);
         if (stuckAfter > 0 && stuckAfter < SHORTEST_STUCK_SECONDS) {

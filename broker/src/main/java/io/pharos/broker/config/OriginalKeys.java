@@ -31,22 +31,13 @@ final class OriginalKeys {
                     messageStorePlugIn= readOnlyCommitLogStorePaths="""),
             new Group(
                     Kind.REFUSED,
-                    "Apache RocketMQ's users and ACLs are not supported; use clientAllow,"
-                            + " clientSigned, operatorAllow, operatorSigned and credentialsFile",
-                    """
-                    aclEnable=false authenticationEnabled=false authorizationEnabled=false"""),
-            new Group(
-                    Kind.REFUSED,
                     "name its servers in namesrvAddr, or one name of all of them with fetchNameSrvAddrByDnsLookup",
                     """
                     fetchNamesrvAddrByAddressServer=false"""),
-            new Group(Kind.SECRET, "Apache RocketMQ's users and ACLs are not supported.", """
-                    initAuthenticationUser= innerClientAuthenticationCredentials= objectStoreAccessKey=
-                    objectStoreSecretKey="""),
-            new Group(Kind.UNUSED, "Apache RocketMQ's users and ACLs are not supported.", """
-                    authConfigPath= authenticationMetadataProvider= authenticationProvider= authenticationStrategy=
-                    authenticationWhitelist= authorizationMetadataProvider= authorizationProvider= authorizationStrategy=
-                    authorizationWhitelist= migrateAuthFromV1Enabled=false userCacheExpiredSecond=600
+            new Group(Kind.SECRET, "Apache RocketMQ's tiered store is not supported.", """
+                    objectStoreAccessKey= objectStoreSecretKey="""),
+            new Group(Kind.UNUSED, "Users are replicated state, and decisions are never cached.", """
+                    authConfigPath= userCacheExpiredSecond=600
                     userCacheMaxNum=1000 userCacheRefreshSecond=60 aclCacheExpiredSecond=600 aclCacheMaxNum=1000
                     aclCacheRefreshSecond=60 statefulAuthenticationCacheExpiredSecond=60
                     statefulAuthenticationCacheMaxNum=10000 statefulAuthorizationCacheExpiredSecond=60

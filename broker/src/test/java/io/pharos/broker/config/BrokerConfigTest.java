@@ -36,6 +36,8 @@ class BrokerConfigTest {
         assertThat(config.printed().lines().filter(line -> used.contains(line.substring(0, line.indexOf('=')))))
                 .containsExactlyElementsOf("""
                         accessMessageInMemoryMaxRatio=40
+                        accessReportOnly=false
+                        aclAddressBypass=false
                         aclEnable=false
                         advertisedPort=0
                         asyncLearner=false
@@ -124,6 +126,7 @@ class BrokerConfigTest {
                         metricsExporterType=DISABLE
                         metricsPort=20911
                         metricsPromExporterPort=5557
+                        migrateAuthFromV1Enabled=false
                         minInSyncReplicas=2
                         msgTraceTopicName=RMQ_SYS_TRACE_TOPIC
                         operatorAllow=127.0.0.0/8;::1
@@ -273,7 +276,7 @@ class BrokerConfigTest {
                 "brokerRole", "SLAVE",
                 "enableDLegerCommitLog", "true",
                 "storeType", "defaultRocksDB",
-                "aclEnable", "TRUE",
+                "authorizationEnabled", "TRUE",
                 "readOnlyCommitLogStorePaths", "/old",
                 "fetchNamesrvAddrByAddressServer", "true");
 
@@ -283,7 +286,7 @@ class BrokerConfigTest {
                         "brokerRole=SLAVE needs a brokerId above 0",
                         "enableDLegerCommitLog=true: DLedger has another log format",
                         "storeType=defaultRocksDB: topics",
-                        "aclEnable=TRUE: Apache RocketMQ's users and ACLs",
+                        "set authenticationEnabled=true too",
                         "readOnlyCommitLogStorePaths=/old: messages are kept in one directory",
                         "fetchNamesrvAddrByAddressServer=true: name its servers in namesrvAddr")
                 .hasMessageNotContaining("\n");

@@ -43,6 +43,17 @@ public final class Credential {
         }
     }
 
+    /** A key of 32 bytes for a purpose other than signing. It reveals nothing about the secret. */
+    public byte[] deriveKey(String purpose) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(secret);
+            return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException | InvalidKeyException missing) {
+            throw new IllegalStateException("every JDK has HmacSHA256", missing);
+        }
+    }
+
     @Override
     public String toString() {
         return "credential[" + accessKey + "]";

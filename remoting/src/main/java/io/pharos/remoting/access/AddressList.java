@@ -18,7 +18,10 @@ public final class AddressList {
     private final String text;
     private final List<IpSubnetFilterRule> networks;
 
-    private AddressList(String text, List<IpSubnetFilterRule> networks) {
+    private final boolean inverted;
+
+    private AddressList(String text, List<IpSubnetFilterRule> networks, boolean inverted) {
+        this.inverted = inverted;
         this.text = text;
         this.networks = List.copyOf(networks);
     }
@@ -36,7 +39,12 @@ public final class AddressList {
                 networks.add(network(entry.trim()));
             }
         }
-        return new AddressList(text, networks);
+        return new AddressList(text, networks, false);
+    }
+
+    /** The list of all other addresses. */
+    public AddressList complement() {
+        return new AddressList("all but " + text, networks, !inverted);
     }
 
     /** Whether a peer, given as {@code ip:port} with an IPv6 address in full or in brackets, is in the list. */
@@ -55,10 +63,10 @@ public final class AddressList {
         InetSocketAddress peer = new InetSocketAddress(address, 0);
         for (IpSubnetFilterRule network : networks) {
             if (network.matches(peer)) {
-                return true;
+                return !inverted;
             }
         }
-        return false;
+        return inverted;
     }
 
     /** As it was given. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +35,9 @@ public final class AccessRules {
     private final Map<Plane, Rule> rules;
     private final boolean signing;
     private final Supplier<Credentials> credentials;
-    private final LongAdder refusals = new LongAdder();
+    private final LongAdder refusals;
     private final LogLimiter noise;
+    private final BiFunction<Connection, Command, Credentials.@Nullable Entry> otherSigners;
 
     /**
      * The rule of one plane; whatever it asks for must be there together.
@@ -82,11 +84,29 @@ public final class AccessRules {
         this.signing = credentials != null;
         this.credentials = credentials == null ? () -> Credentials.NONE : credentials;
         this.noise = noise;
+        refusals = new LongAdder();
+        otherSigners = (connection, command) -> null;
         for (Plane plane : Plane.values()) {
             if (!this.rules.containsKey(plane)) {
                 throw new IllegalArgumentException("no rule for plane " + plane);
             }
         }
+    }
+
+    private AccessRules(AccessRules base, BiFunction<Connection, Command, Credentials.@Nullable Entry> otherSigners) {
+        server = base.server;
+        planes = base.planes;
+        rules = base.rules;
+        signing = base.signing;
+        credentials = base.credentials;
+        refusals = base.refusals;
+        noise = base.noise;
+        this.otherSigners = otherSigners;
+    }
+
+    /** The same rules, which ask a function for the verified signer of a request that names no known credential. */
+    public AccessRules withSigners(BiFunction<Connection, Command, Credentials.@Nullable Entry> others) {
+        return new AccessRules(this, others);
     }
 
     /** What stands before a request's handler; null when everybody may send it and nobody wants to know who did. */
@@ -150,7 +170,7 @@ public final class AccessRules {
         String accessKey = accessKey(connection, command);
         Credentials.Entry known = accessKey == null ? null : credentials.get().find(accessKey);
         if (known == null) {
-            return null;
+            return accessKey == null ? null : otherSigners.apply(connection, command);
         }
         if (connection instanceof VerifiedConnection verified) {
             Credential credential = verified.credential();
@@ -197,8 +217,8 @@ public final class AccessRules {
 
     private String notSigned(Rule rule, Plane plane, @Nullable String accessKey, Credentials.@Nullable Entry signer) {
         if (accessKey == null) {
-            return "it is not signed, and " + rule.name()
-                    + "Signed=true of the " + server
+            return "it is not signed, and " + rule.name() + "Signed=true of the " + server
+                    + (plane == Plane.BROKER ? ", or its authenticationEnabled," : "")
                     + " asks for it; set an accessKey and a secretKey in the tool or client";
         }
         return signer == null

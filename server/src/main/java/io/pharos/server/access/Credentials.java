@@ -133,6 +133,13 @@ public final class Credentials {
         return reader.entry();
     }
 
+    /** These and a credential for all planes, unless its name is taken. */
+    public Credentials plus(Credential credential) {
+        Map<String, Entry> all = new LinkedHashMap<>(entries);
+        all.putIfAbsent(credential.accessKey(), new Entry(credential, EnumSet.allOf(Plane.class), Set.of()));
+        return new Credentials(all);
+    }
+
     /** The credential of a name; null when it is unknown. */
     public @Nullable Entry find(String accessKey) {
         return entries.get(accessKey);

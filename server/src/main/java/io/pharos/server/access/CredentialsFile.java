@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +32,14 @@ public final class CredentialsFile {
     private final Path file;
     private byte[] text;
     private String problem = "";
+    private final UnaryOperator<Credentials> complete;
     private volatile Credentials current;
 
-    private CredentialsFile(Path file, byte[] text) {
+    private CredentialsFile(Path file, byte[] text, UnaryOperator<Credentials> complete) {
         this.file = file;
         this.text = text;
-        this.current = Credentials.parse(text);
+        this.complete = complete;
+        this.current = complete.apply(Credentials.parse(text));
     }
 
     /**
@@ -45,8 +48,13 @@ public final class CredentialsFile {
      * @throws IOException of one line that names the file, what is wrong with it, and the remedy
      */
     public static CredentialsFile open(Path file) throws IOException {
+        return open(file, UnaryOperator.identity());
+    }
+
+    /** The same, with a function that adds credentials from elsewhere to each version of the file. */
+    public static CredentialsFile open(Path file, UnaryOperator<Credentials> complete) throws IOException {
         try {
-            return new CredentialsFile(file, read(file));
+            return new CredentialsFile(file, read(file), complete);
         } catch (IllegalArgumentException wrong) {
             throw new IOException("credentialsFile " + file + " refused: " + wrong.getMessage(), wrong);
         }
@@ -62,7 +70,7 @@ public final class CredentialsFile {
         try {
             byte[] fresh = read(file);
             if (!Arrays.equals(fresh, text)) {
-                Credentials next = Credentials.parse(fresh);
+                Credentials next = complete.apply(Credentials.parse(fresh));
                 text = fresh;
                 current = next;
                 LOG.info(

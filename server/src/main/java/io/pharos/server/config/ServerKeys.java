@@ -245,5 +245,15 @@ public final class ServerKeys {
             Use.PLACE,
             "Credential that signs this server's traffic to other servers; must be in the credentialsFile of each.");
 
+    public static final ConfigKey<String> SERVER_CREDENTIAL = ConfigKey.secret(
+            "innerClientAuthenticationCredentials",
+            Use.PLACE,
+            "The credential that the servers share, as JSON with accessKey and secretKey; it signs unless peerAccessKey is set.");
+    public static final ConfigKey<Boolean> AUTHENTICATION = flag(
+            "authenticationEnabled",
+            false,
+            Use.PLACE,
+            "A broker serves only signed requests; a name server lets only a server's credential register.");
+
     private ServerKeys() {}
 }

@@ -1,0 +1,64 @@
+package io.pharos.server.config.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.json.Json;
+import io.pharos.server.config.ConfigKey;
+import io.pharos.server.config.ServerKeys;
+import io.pharos.server.config.Settings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the configuration keys whose value is a name and a secret in JSON. */
+public final class SecretKeys {
+    private SecretKeys() {}
+
+    /** The value of such a key. */
+    public record Pair(String name, String secret) {
+        public Credential credential() {
+            return new Credential(name, secret);
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    /** Whether the server signs its requests to other servers. */
+    public static boolean signsAsServer(Settings config) {
+        return !config.get(ServerKeys.PEER_ACCESS_KEY).isEmpty()
+                || !config.get(ServerKeys.SERVER_CREDENTIAL).isEmpty();
+    }
+
+    /**
+     * Returns null if the key has no value.
+     *
+     * @throws IllegalArgumentException with the expected form, and never with the value
+     */
+    public static @Nullable Pair read(Settings config, ConfigKey<String> key, String nameMember, String secretMember) {
+        if (config.get(key).isEmpty()) {
+            return null;
+        }
+        Map<String, String> members = new HashMap<>();
+        try {
+            Json.read(key.name(), UTF_8.encode(config.get(key)), json -> {
+                Json.object(
+                        key.name(), json, (name, value) -> members.put(name, Objects.toString(Json.text(value), "")));
+                return members;
+            });
+        } catch (RequestFailed malformed) {
+            members.clear();
+        }
+        Pair pair = new Pair(members.getOrDefault(nameMember, ""), members.getOrDefault(secretMember, ""));
+        if (pair.name.isBlank() || pair.secret.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "it must be {\"" + nameMember + "\":\"NAME\",\"" + secretMember + "\":\"SECRET\"}, on one line");
+        }
+        return pair;
+    }
+}
