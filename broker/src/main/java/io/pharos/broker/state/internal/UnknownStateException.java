@@ -1,10 +1,10 @@
 package io.pharos.broker.state.internal;
 
 /** A state record was written by a newer build. Neither it nor a later record may be applied. */
-final class UnknownStateException extends RuntimeException {
+public final class UnknownStateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UnknownStateException(String message) {
+    public UnknownStateException(String message) {
         super(message, null, false, false);
     }
 }

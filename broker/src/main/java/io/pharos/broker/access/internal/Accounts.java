@@ -1,0 +1,125 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.server.access.Credentials;
+import io.pharos.server.config.ConfigKey;
+import io.pharos.server.config.Settings;
+import io.pharos.server.config.internal.SecretKeys;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All who can sign. Where sources share a name, the first decides: the servers' credentials, ACL 1.0 files, stored users, and
+ * then the users that the configuration creates. Thread-safe.
+ */
+final class Accounts {
+    private final Supplier<Credentials> credentials;
+    private final @Nullable SecretCipher keyFile;
+    private final UserTable table;
+
+    /** They can sign from the start, and are stored once the group accepts changes. */
+    private final Map<String, UserTable.Row> configured = new TreeMap<>();
+
+    private volatile Map<String, Account> plain = Map.of();
+
+    /** {@code migrated} are the accounts of ACL 1.0 files that become users. */
+    Accounts(Settings config, Supplier<Credentials> credentials, List<UserDetails> migrated, Runnable onChange)
+            throws IOException {
+        this.credentials = credentials;
+        keyFile = config.get(AccessKeys.KEY_FILE).isEmpty()
+                ? null
+                : SecretCipher.ofFile(config.place(AccessKeys.KEY_FILE));
+        table = new UserTable(keyFile, onChange);
+        SecretKeys.Pair first = AccessKeys.authenticates(config) ? AccessKeys.firstUser(config) : null;
+        if (first != null) {
+            configure(
+                    new UserDetails(new UserInfo(first.name(), first.secret(), true, true), List.of()),
+                    AccessKeys.FIRST_USER);
+        }
+        migrated.forEach(user -> configure(user, AccessKeys.MIGRATE));
+    }
+
+    private void configure(UserDetails details, ConfigKey<?> source) {
+        StoredUser user = newUser(
+                        details.user(), Objects.requireNonNull(details.user().password()))
+                .plus(details.entries());
+        configured.putIfAbsent(user.name(), new UserTable.Row(user, user.toAccount(source.name(), keyFile)));
+    }
+
+    StoredUser newUser(UserInfo user, String secret) {
+        return new StoredUser(
+                user.name(), user.isSuper(), user.isEnabled(), seal(user.name(), secret), null, 0, List.of());
+    }
+
+    StoredSecret seal(String user, String secret) {
+        return StoredSecret.of(user, secret, keyFile);
+    }
+
+    @Nullable
+    SecretCipher keyFile() {
+        return keyFile;
+    }
+
+    UserTable table() {
+        return table;
+    }
+
+    Credentials credentials() {
+        return credentials.get();
+    }
+
+    void setPlain(List<UserDetails> accounts) {
+        plain = accounts.stream().collect(Collectors.toUnmodifiableMap(UserDetails::name, Account::of));
+    }
+
+    @Nullable
+    Account find(String name) {
+        Credentials.Entry credential = credentials.get().find(name);
+        if (credential != null) {
+            return Account.of(credential);
+        }
+        Account account = plain.get(name);
+        UserTable.Row row = account == null ? user(name) : null;
+        return row == null ? account : row.account();
+    }
+
+    /** A user that requests can change. */
+    UserTable.@Nullable Row user(String name) {
+        UserTable.Row stored = table.find(name);
+        return stored == null ? configured.get(name) : stored;
+    }
+
+    /** The users that requests can change, in no order. */
+    Stream<UserTable.Row> users() {
+        return Stream.concat(table.rows().stream(), unstored());
+    }
+
+    Stream<UserTable.Row> unstored() {
+        return configured.values().stream().filter(row -> table.find(row.user().name()) == null);
+    }
+
+    /** The key that would create a user again; null if there is none. */
+    @Nullable
+    String configuredBy(String name) {
+        UserTable.Row row = configured.get(name);
+        return row == null ? null : row.account().source();
+    }
+
+    /** The accounts in files whose names no user has. */
+    Stream<Account> others() {
+        return Stream.concat(
+                        credentials.get().all().stream().map(Account::of),
+                        plain.values().stream()
+                                .filter(account -> credentials.get().find(account.name()) == null))
+                .filter(account -> user(account.name()) == null);
+    }
+}

@@ -1,0 +1,130 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.internal.replication.Wire;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user in the replicated state. Immutable.
+ *
+ * @param previous the secret before a rotation; null for none
+ * @param previousUntil when that one ends, in milliseconds since 1970
+ */
+record StoredUser(
+        String name,
+        boolean superUser,
+        boolean enabled,
+        StoredSecret secret,
+        @Nullable StoredSecret previous,
+        long previousUntil,
+        List<AclEntry> entries) {
+    private static final int BYTES_PER_USER = 800;
+    private static final int BYTES_PER_ENTRY = 280;
+    private static final int BYTES_PER_ADDRESS = 300;
+
+    StoredUser {
+        entries = List.copyOf(entries);
+    }
+
+    StoredUser withEntries(List<AclEntry> next) {
+        return new StoredUser(name, superUser, enabled, secret, previous, previousUntil, next);
+    }
+
+    /** Each new entry replaces the one for its policy and resource. */
+    StoredUser plus(List<AclEntry> added) {
+        Map<List<Object>, AclEntry> all = new LinkedHashMap<>();
+        Stream.concat(entries.stream(), added.stream())
+                .forEach(entry -> all.put(List.of(entry.policy(), entry.resource()), entry));
+        return withEntries(List.copyOf(all.values()));
+    }
+
+    StoredUser withSecrets(StoredSecret next, @Nullable StoredSecret before, long until) {
+        return new StoredUser(name, superUser, enabled, next, before, before == null ? 0 : until, entries);
+    }
+
+    /** Throws {@link IllegalArgumentException} for a source address that is none. */
+    Account toAccount(String source, @Nullable SecretCipher keyFile) {
+        return new Account(
+                name,
+                superUser ? Account.Kind.SUPER : Account.Kind.NORMAL,
+                source,
+                enabled,
+                credential(secret, keyFile),
+                credential(previous, keyFile),
+                previousUntil,
+                new Rights(entries));
+    }
+
+    private @Nullable Credential credential(@Nullable StoredSecret stored, @Nullable SecretCipher keyFile) {
+        String text = stored == null ? null : stored.reveal(name, keyFile);
+        return text == null ? null : new Credential(name, text);
+    }
+
+    /** An estimate of the heap that the user and its account take. */
+    long retainedBytes() {
+        long bytes = BYTES_PER_USER + 2L * name.length() + 4L * secret.text().length();
+        bytes += previous == null ? 0 : 4L * previous.text().length();
+        for (AclEntry entry : entries) {
+            bytes += BYTES_PER_ENTRY
+                    + 2L * entry.resource().name().length()
+                    + (long) BYTES_PER_ADDRESS * entry.sourceIps().size();
+        }
+        return bytes;
+    }
+
+    /** Words are stored as text, so that the format does not depend on the order of an enum. */
+    void write(DataOutput out) throws IOException {
+        out.writeUTF(name);
+        out.writeBoolean(superUser);
+        out.writeBoolean(enabled);
+        List<StoredSecret> secrets = previous == null ? List.of(secret) : List.of(secret, previous);
+        Wire.writeList(secrets, out, (each, to) -> {
+            to.writeBoolean(each.encrypted());
+            to.writeUTF(each.text());
+        });
+        out.writeLong(previousUntil);
+        Wire.writeList(entries, out, (entry, to) -> {
+            to.writeBoolean(entry.policy() == AclEntry.Policy.DEFAULT);
+            to.writeUTF(entry.resource().toString());
+            Wire.writeList(entry.actions(), to, (action, word) -> word.writeUTF(action.toString()));
+            Wire.writeList(entry.sourceIps(), to, (address, text) -> text.writeUTF(address));
+            to.writeBoolean(entry.allow());
+        });
+    }
+
+    static StoredUser read(DataInputStream in) throws IOException {
+        String name = in.readUTF();
+        boolean superUser = in.readBoolean();
+        boolean enabled = in.readBoolean();
+        List<StoredSecret> secrets = Wire.readList(in, from -> new StoredSecret(from.readBoolean(), from.readUTF()));
+        return new StoredUser(
+                name,
+                superUser,
+                enabled,
+                secrets.get(0),
+                secrets.size() > 1 ? secrets.get(1) : null,
+                in.readLong(),
+                Wire.readList(in, StoredUser::readEntry));
+    }
+
+    private static AclEntry readEntry(DataInputStream in) throws IOException {
+        return new AclEntry(
+                in.readBoolean() ? AclEntry.Policy.DEFAULT : AclEntry.Policy.CUSTOM,
+                AclResource.parse(in.readUTF()),
+                Set.copyOf(Wire.readList(in, from -> AclAction.parse(from.readUTF()))),
+                Wire.readList(in, DataInput::readUTF),
+                in.readBoolean());
+    }
+}
