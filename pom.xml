@@ -81,6 +81,7 @@
     <rocketmq-client-java.version>5.2.2</rocketmq-client-java.version>
     <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <zstd.version>1.5.7-28</zstd.version>
   </properties>
 
@@ -204,6 +205,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -84,6 +84,18 @@
     </dependency>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-auth</artifactId>
+      <version>${rocketmq.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-filter</artifactId>
       <version>${rocketmq.version}</version>
       <scope>test</scope>
