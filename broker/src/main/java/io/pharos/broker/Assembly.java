@@ -18,6 +18,7 @@ import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Dispatcher;
+import io.pharos.remoting.Gate;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingObserver;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -148,6 +150,11 @@ final class Assembly implements Contributions {
     @Override
     public void stage(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> steps) {
         pipeline.add(stage, steps);
+    }
+
+    @Override
+    public void authentication(BiFunction<RequestDescriptor<?>, @Nullable Gate, @Nullable Gate> gates) {
+        pipeline.authenticateBy(gates);
     }
 
     @Override

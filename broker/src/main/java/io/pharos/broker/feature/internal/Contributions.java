@@ -8,6 +8,7 @@ import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Dispatcher;
+import io.pharos.remoting.Gate;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.RemotingObserver;
 import io.pharos.remoting.RequestTable;
@@ -15,6 +16,7 @@ import io.pharos.remoting.WorkerPool;
 import io.pharos.store.ArrivalListener;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +35,9 @@ public interface Contributions {
 
     /** Adds a step to a stage of the pipeline, for the requests for which the function returns one. */
     void stage(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> steps);
+
+    /** Adds authentication to the gate of each request's plane. */
+    void authentication(BiFunction<RequestDescriptor<?>, @Nullable Gate, @Nullable Gate> gates);
 
     /** Serves requests through the finished pipeline. Usable once the state is restored. */
     Supplier<Dispatcher> dispatcher();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ public final class Pipeline {
     private final RequestTable.Builder table = RequestTable.builder();
     private final Map<Integer, RequestDescriptor<?>> descriptors = new TreeMap<>();
     private final List<Step> steps = new ArrayList<>();
+
+    private BiFunction<RequestDescriptor<?>, @Nullable Gate, @Nullable Gate> users = (descriptor, plane) -> plane;
 
     private record Step(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> interceptors) {}
 
@@ -48,6 +51,11 @@ public final class Pipeline {
     /** By request code. */
     public Collection<RequestDescriptor<?>> descriptors() {
         return List.copyOf(descriptors.values());
+    }
+
+    /** Sets the function that gives a request's whole gate, from the gate of its plane. */
+    public void authenticateBy(BiFunction<RequestDescriptor<?>, @Nullable Gate, @Nullable Gate> gates) {
+        users = gates;
     }
 
     public void add(Stage stage, Function<RequestDescriptor<?>, @Nullable Interceptor> interceptors) {
@@ -75,7 +83,10 @@ public final class Pipeline {
                 table.beyondRates(descriptor.spec());
             }
         }
-        return table.behind(spec -> authentication(Objects.requireNonNull(descriptors.get(spec.code()))))
+        return table.behind(spec -> {
+                    RequestDescriptor<?> descriptor = Objects.requireNonNull(descriptors.get(spec.code()));
+                    return users.apply(descriptor, planeGate(descriptor));
+                })
                 .build();
     }
 
@@ -83,7 +94,7 @@ public final class Pipeline {
         return codes.stream().filter(code -> !in.contains(code)).sorted().toList();
     }
 
-    private @Nullable Gate authentication(RequestDescriptor<?> descriptor) {
+    private @Nullable Gate planeGate(RequestDescriptor<?> descriptor) {
         Gate gate = access.gate(descriptor.spec(), descriptor.plane());
         BooleanSupplier open = descriptor.openToClients();
         if (gate == null || open == null) {

@@ -1,5 +1,6 @@
 package io.pharos.broker.request.internal;
 
+import io.pharos.protocol.message.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /** A topic, a consumer group or the cluster, as a request names it. The name {@code *} stands for all of a kind. */
@@ -17,6 +18,15 @@ public record Resource(Kind kind, String name) {
     /** A request that names no topic can concern any. */
     public static Resource topic(@Nullable String name) {
         return new Resource(Kind.TOPIC, name == null || name.isBlank() ? ALL : name);
+    }
+
+    /** The commit log offset in an offset message id; -1, where no record is, if it is malformed. */
+    public static long offsetIn(@Nullable String messageId) {
+        try {
+            return MessageId.parse(String.valueOf(messageId)).physicalOffset();
+        } catch (IllegalArgumentException malformed) {
+            return -1;
+        }
     }
 
     public static Resource group(@Nullable String name) {

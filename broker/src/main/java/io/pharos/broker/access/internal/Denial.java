@@ -1,0 +1,41 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.Acl;
+import io.pharos.remoting.Connection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a request is not allowed.
+ *
+ * @param user the access key that it named; empty for none
+ * @param need what it lacks; null if it failed to authenticate
+ * @param reason the start of a remark is Apache RocketMQ's, which tools and people search for
+ */
+record Denial(Cause cause, String user, @Nullable Need need, String reason) {
+    /** Labels the metric. */
+    enum Cause {
+        UNAUTHENTICATED,
+        THROTTLED,
+        UNAUTHORIZED
+    }
+
+    static Denial unauthenticated(String user, String reason) {
+        return new Denial(Cause.UNAUTHENTICATED, user, null, reason);
+    }
+
+    RequestFailed toRefusal(Connection connection) {
+        Need lacked = need;
+        if (cause != Cause.UNAUTHORIZED || lacked == null) {
+            return new RequestFailed(ResponseCode.NO_PERMISSION, reason);
+        }
+        return new RequestFailed(
+                ResponseCode.NO_PERMISSION,
+                Acl.subjectOf(Quoted.bounded(user)) + " has no permission to access " + lacked.resourceText() + " from "
+                        + connection.host() + ", " + reason + " It needs "
+                        + lacked.actionsText().replace(",", " or ")
+                        + "; see 'pharos acl grant'.");
+    }
+}

@@ -1,0 +1,100 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.access.AddressList;
+import io.pharos.server.access.Plane;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether an account may do something. Immutable. */
+final class Evaluator {
+    private static final Decision SUPER_USER = new Decision(true, null, "it is a super user");
+    private static final Decision UNCHECKED = new Decision(true, null, "authorizationEnabled is off");
+    private static final Decision CLIENT_PLANE =
+            new Decision(true, null, "the credentialsFile allows it every request of the client plane");
+    private static final Decision PLAIN_QUERY = new Decision(true, null, "an ACL 1.0 account may make every query");
+    private static final Decision TRACE = new Decision(true, null, "every user may write traces");
+    private static final Decision NO_MATCH = new Decision(false, null, "no entry matches");
+
+    private final boolean authorizing;
+    private final AclResource traceTopic;
+
+    /** {@code rule} explains a decision that no entry has made. */
+    record Decision(boolean allowed, @Nullable AclEntry entry, String rule) {
+        String reason() {
+            return entry == null ? rule : "the deciding entry is: " + entry;
+        }
+    }
+
+    Evaluator(boolean authorizing, String traceTopic) {
+        this.authorizing = authorizing;
+        this.traceTopic = AclResource.of(AclResource.Type.TOPIC, traceTopic);
+    }
+
+    boolean isAuthorizing() {
+        return authorizing;
+    }
+
+    /** Whether an account needs no entry for any request of a plane. */
+    boolean isUnrestricted(Account account, Plane plane) {
+        return general(account, plane) != null;
+    }
+
+    private @Nullable Decision general(Account account, Plane plane) {
+        return switch (account.kind()) {
+            case SUPER, SERVER -> SUPER_USER;
+            case CLIENT_PLANE -> plane == Plane.CLIENT ? CLIENT_PLANE : null;
+            case NORMAL -> authorizing ? null : UNCHECKED;
+            case PLAIN -> null;
+        };
+    }
+
+    Decision decide(Account account, Need need, Plane plane, Predicate<AddressList> comesFrom) {
+        Decision general = general(account, plane);
+        return general == null ? byEntries(account, need, comesFrom) : general;
+    }
+
+    /** The decision with authorization on. */
+    Decision byEntries(Account account, Need need, Predicate<AddressList> comesFrom) {
+        if (account.isSuper()) {
+            return SUPER_USER;
+        }
+        if (account.kind() == Account.Kind.PLAIN && need.isQuery()) {
+            return PLAIN_QUERY;
+        }
+        // A list of names is allowed despite a Deny on some of them, as in Apache RocketMQ.
+        AclEntry entry = need.actions().contains(AclAction.LIST)
+                ? account.rights().decide(need.resource(), need.actions(), comesFrom)
+                : account.rights().decideAll(need.resource(), need.actions(), comesFrom);
+        if (entry != null) {
+            return new Decision(entry.allow(), entry, "");
+        }
+        return need.actions().contains(AclAction.PUB) && need.resource().equals(traceTopic) ? TRACE : NO_MATCH;
+    }
+
+    /** The denial of the first need that is not allowed; null if all are. */
+    @Nullable
+    Denial deny(Account account, List<Need> needs, Plane plane, Connection connection) {
+        for (Need need : needs) {
+            Denial denial = denial(account, need, decide(account, need, plane, connection::comesFrom));
+            if (denial != null) {
+                return denial;
+            }
+        }
+        return null;
+    }
+
+    static @Nullable Denial denial(Account account, Need need, Decision decision) {
+        return decision.allowed
+                ? null
+                : new Denial(
+                        Denial.Cause.UNAUTHORIZED,
+                        account.name(),
+                        need,
+                        decision.entry == null ? "no matched policies." : "the decision is deny.");
+    }
+}

@@ -1,0 +1,100 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates what a request names into what its sender must be allowed. Thread-safe. */
+final class Needs {
+    private static final Set<AclAction> SUBSCRIBE = Set.of(AclAction.SUB);
+
+    /** These hold the waiting messages of all topics. */
+    private static final Set<String> HOLDING_TOPICS = Set.of(
+            DelayLevels.TOPIC,
+            "RMQ_SYS_TRANS_HALF_TOPIC",
+            "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC",
+            "TRANS_CHECK_MAX_TIME_TOPIC");
+
+    private final AclResource cluster;
+    private final Predicate<String> isGroup;
+
+    Needs(String cluster, Predicate<String> isGroup) {
+        this.cluster = AclResource.of(AclResource.Type.CLUSTER, cluster);
+        this.isGroup = isGroup;
+    }
+
+    static Set<AclAction> actions(Action action, Set<Action> alternatives) {
+        return Stream.concat(Stream.of(action), alternatives.stream())
+                .map(each -> AclAction.valueOf(each.name()))
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(AclAction.class)));
+    }
+
+    List<Need> of(List<Resource> resources, Set<AclAction> actions, Set<AclAction> topicActions) {
+        List<Need> needs = new ArrayList<>(resources.size());
+        for (Resource resource : resources) {
+            needs.add(
+                    switch (resource.kind()) {
+                        case CLUSTER -> new Need(cluster, actions);
+                        case GROUP -> new Need(named(AclResource.Type.GROUP, resource.name()), actions);
+                        case TOPIC -> ofTopic(resource.name(), topicActions, resources);
+                    });
+        }
+        return needs;
+    }
+
+    /** The topic to which a stored message belongs. */
+    static Resource topicOf(MessageRecord record) {
+        String topic = record.topic();
+        return Resource.topic(
+                holdsOtherTopics(topic)
+                        ? MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)
+                        : topic);
+    }
+
+    private static boolean holdsOtherTopics(String topic) {
+        return HOLDING_TOPICS.contains(topic) || topic.startsWith("rmq_sys_");
+    }
+
+    private Need ofTopic(String topic, Set<AclAction> actions, List<Resource> all) {
+        if (topic.startsWith(Names.RETRY)) {
+            return new Need(
+                    AclResource.of(AclResource.Type.GROUP, owner(topic.substring(Names.RETRY.length()), all)),
+                    actions.size() == 1 && actions.contains(AclAction.PUB) ? SUBSCRIBE : actions);
+        }
+        boolean readsAll =
+                actions.contains(AclAction.SUB) && !actions.contains(AclAction.PUB) && holdsOtherTopics(topic);
+        return new Need(named(AclResource.Type.TOPIC, readsAll ? Resource.ALL : topic), actions);
+    }
+
+    /** The group of a retry topic. That of a pop consumer ends in {@code +TOPIC}, or in the older form in {@code _TOPIC}. */
+    private String owner(String suffix, List<Resource> named) {
+        if (isGroup.test(suffix)) {
+            return suffix;
+        }
+        int plus = suffix.indexOf('+');
+        if (plus >= 0) {
+            return suffix.substring(0, plus);
+        }
+        return named.stream()
+                .filter(resource -> resource.kind() == Resource.Kind.GROUP && suffix.startsWith(resource.name() + "_"))
+                .map(Resource::name)
+                .findFirst()
+                .orElse(suffix);
+    }
+
+    private static AclResource named(AclResource.Type type, String name) {
+        return name.equals(Resource.ALL) ? AclResource.all(type) : AclResource.of(type, name);
+    }
+}

@@ -1,0 +1,220 @@
+package io.pharos.broker.access.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Authorization;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.Acl;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Gate;
+import io.pharos.remoting.Interceptor;
+import io.pharos.server.config.Settings;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds each request's gate and its step of the stage {@code AUTHORIZE} from its descriptor. */
+public final class RequestChecks {
+    /** These settings open the broker, so Update on the cluster does not suffice to change them. */
+    private static final Set<String> SUPER_USER_KEYS =
+            Set.of(AccessKeys.REPORT_ONLY.name(), ReplicationKeys.HA_ALLOW.name());
+
+    private final AccessControl access;
+    private final MessageStore store;
+    private final Executor lookups;
+    private final Set<Integer> unauthenticated;
+    private final Set<Integer> unauthorized;
+
+    /** {@code lookups} reads records from the disk. */
+    public RequestChecks(AccessControl access, Settings config, MessageStore store, Executor lookups) {
+        this.access = access;
+        this.store = store;
+        this.lookups = lookups;
+        unauthenticated = AccessKeys.codes(config, AccessKeys.UNAUTHENTICATED);
+        unauthorized = AccessKeys.codes(config, AccessKeys.UNAUTHORIZED);
+    }
+
+    private static boolean isListed(Set<Integer> whitelist, RequestDescriptor<?> descriptor) {
+        return descriptor.authorization().audience() == Authorization.Audience.USERS
+                && whitelist.contains(descriptor.spec().code());
+    }
+
+    /** Verifies the signature after the rule of the plane, and before the request is decoded. */
+    public @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate plane) {
+        Authorization.Audience audience = descriptor.authorization().audience();
+        if (audience == Authorization.Audience.ANYBODY) {
+            return plane;
+        }
+        boolean optional = isListed(unauthenticated, descriptor);
+        return (connection, command) -> {
+            if (plane != null) {
+                String unused = plane.check(connection, command);
+            }
+            Authenticator.Result result = access.authenticator.authenticate(connection, command);
+            Account account = result.account();
+            Denial denial = result.denial();
+            if (audience == Authorization.Audience.SERVERS
+                    && account != null
+                    && account.kind() != Account.Kind.SERVER) {
+                denial = notAServer(account);
+            }
+            if (denial == null) {
+                return Objects.requireNonNull(account).name();
+            }
+            if (audience == Authorization.Audience.ADMINISTRATORS) {
+                throw access.refuse(denial, connection);
+            }
+            // In report-only mode, the stage reports a user's request, because it knows the resources.
+            boolean later = audience == Authorization.Audience.USERS && (optional || access.isReportOnly());
+            if (!later && !access.isBypassed(connection, command)) {
+                access.enforce(denial, connection);
+            }
+            return null;
+        };
+    }
+
+    private static Denial notAServer(Account account) {
+        return Denial.unauthenticated(
+                account.name(),
+                Acl.subjectOf(account.name()) + " is not a server's credential. Give all servers the same"
+                        + " innerClientAuthenticationCredentials.");
+    }
+
+    /** Checks the rights. Null if the gate has decided already. */
+    public @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
+        return switch (descriptor.authorization().audience()) {
+            case ANYBODY, SERVERS -> null;
+            case ADMINISTRATORS -> new Check(descriptor)::administer;
+            case USERS -> new Check(descriptor)::serve;
+        };
+    }
+
+    /** Checks the resources that a gRPC client's request names, before it is forwarded to another group. */
+    public void checkForwarded(RequestDescriptor<?> descriptor, Request request, Exchange exchange) {
+        access.require(exchange, descriptor.plane(), new Check(descriptor).needsOf(descriptor.resourcesOf(request)));
+    }
+
+    /** The check of one kind of request. */
+    private final class Check {
+        private final RequestDescriptor<?> descriptor;
+        private final Set<AclAction> actions;
+        private final Set<AclAction> topicActions;
+        private final boolean needsNoUser;
+        private final boolean needsNoRights;
+
+        Check(RequestDescriptor<?> descriptor) {
+            this.descriptor = descriptor;
+            Authorization<?> rules = descriptor.authorization();
+            actions = Needs.actions(descriptor.action(), rules.alternatives());
+            Action forTopics = rules.topicAction();
+            topicActions = forTopics == null ? actions : Needs.actions(forTopics, Set.of());
+            needsNoRights = isListed(unauthorized, descriptor);
+            needsNoUser = isListed(unauthenticated, descriptor) && (needsNoRights || !access.evaluator.isAuthorizing());
+        }
+
+        List<Need> needsOf(List<Resource> resources) {
+            return access.needs.of(resources, actions, topicActions);
+        }
+
+        CompletionStage<Reply> administer(
+                Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+            Account account = access.accountOf(exchange);
+            for (Need need : needsOf(descriptor.resourcesOf(request))) {
+                Denial denial = account == null
+                        ? access.unauthenticated(exchange, need)
+                        : Evaluator.denial(
+                                account,
+                                need,
+                                access.evaluator.byEntries(account, need, exchange.connection()::comesFrom));
+                if (denial != null) {
+                    throw access.refuse(denial, exchange.connection());
+                }
+            }
+            return handler.get();
+        }
+
+        CompletionStage<Reply> serve(Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+            if (request instanceof UpdateBrokerConfig update) {
+                checkSettings(update, exchange);
+            }
+            Account account = access.accountOf(exchange);
+            if (account == null && needsNoUser) {
+                return handler.get();
+            }
+            List<Resource> resources = needsNoRights ? List.of() : descriptor.resourcesOf(request);
+            List<Need> needs = needsOf(resources);
+            access.require(exchange, descriptor.plane(), needs);
+            if (request instanceof HeartBeat) {
+                access.grants.register(access.grant(exchange, needs));
+            }
+            if (descriptor.authorization().waits()) {
+                return access.grants.guard(access.grant(exchange, needs), handler.get());
+            }
+            OptionalLong offset = needsNoRights ? OptionalLong.empty() : descriptor.recordOf(request);
+            if (offset.isEmpty() || account == null || access.evaluator.isUnrestricted(account, descriptor.plane())) {
+                return handler.get();
+            }
+            Supplier<CompletionStage<Reply>> checked = () -> {
+                checkRecord(offset.getAsLong(), resources, exchange);
+                return handler.get();
+            };
+            return store.isInMemory(offset.getAsLong())
+                    ? checked.get()
+                    : CompletableFuture.supplyAsync(checked, lookups).thenCompose(Function.identity());
+        }
+
+        /** A missing record is refused here, because one could be appended before the handler reads it. */
+        private void checkRecord(long offset, List<Resource> named, Exchange exchange) {
+            Optional<MessageRecord> record = store.recordAt(offset);
+            if (record.isEmpty() && !access.isReportOnly()) {
+                throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
+            }
+            record.ifPresent(found -> access.require(
+                    exchange,
+                    descriptor.plane(),
+                    needsOf(Stream.concat(named.stream(), Stream.of(Needs.topicOf(found)))
+                            .toList())));
+        }
+    }
+
+    private void checkSettings(UpdateBrokerConfig update, Exchange exchange) {
+        Properties settings = new Properties();
+        try {
+            settings.load(
+                    new StringReader(UTF_8.decode(update.body().duplicate()).toString()));
+        } catch (IOException | IllegalArgumentException malformed) {
+            throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "the update is not in the format of a properties file");
+        }
+        Account account = access.accountOf(exchange);
+        for (String key : settings.stringPropertyNames()) {
+            if (SUPER_USER_KEYS.contains(key.strip()) && (account == null || !account.isSuper())) {
+                throw new RequestFailed(ResponseCode.NO_PERMISSION, "only a super user may change " + key.strip());
+            }
+        }
+    }
+}
