@@ -1,0 +1,201 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.Acl;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.remoting.Exchange;
+import io.pharos.server.access.Audit;
+import io.pharos.server.access.Who;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks and stores changes of users, one at a time. Each record is a whole user. Thread-safe; blocks. */
+final class UserChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(UserChanges.class);
+    private static final int MAX_NAME_CHARS = 128;
+    private static final int MAX_SECRET_CHARS = 1_024;
+    private static final int MAX_USER_BYTES = 512 << 10;
+
+    private final AccessControl access;
+    private final Accounts accounts;
+    private final ChangeLog log;
+    private final MemoryAccount memory;
+
+    UserChanges(AccessControl access, ChangeLog log, MemoryAccount memory) {
+        this.access = access;
+        this.log = log;
+        this.memory = memory;
+        accounts = access.accounts;
+    }
+
+    static RequestFailed notFound(String name) {
+        return new RequestFailed(
+                ResponseCode.NO_PERMISSION,
+                "The user " + Quoted.bounded(name) + " is not found; create it first, or see 'pharos user list'");
+    }
+
+    static String checkedSecret(@Nullable String secret) {
+        if (secret == null || secret.isBlank() || secret.length() > MAX_SECRET_CHARS) {
+            throw invalid("a user needs a password of 1 to " + MAX_SECRET_CHARS + " characters. To copy users between"
+                    + " Pharos brokers, which show no passwords, use 'pharos broker copy-metadata'");
+        }
+        return secret;
+    }
+
+    /** Changes a user that must exist. */
+    void update(String change, String name, Exchange exchange, UnaryOperator<StoredUser> update) {
+        change(change, name, exchange, before -> {
+            if (before == null) {
+                throw notFound(name);
+            }
+            return update.apply(before);
+        });
+    }
+
+    /** {@code update} gets null for a user that does not exist, and returns null for one that is not to exist. */
+    synchronized void change(
+            String change,
+            String name,
+            Exchange exchange,
+            Function<@Nullable StoredUser, @Nullable StoredUser> update) {
+        log.requireSettled();
+        UserTable.Row row = accounts.user(name);
+        StoredUser before = row == null ? null : row.user();
+        // First, so that a manager learns nothing about a user that is beyond its rights.
+        checkManager(exchange, before, ResponseCode.NO_PERMISSION);
+        StoredUser after = update.apply(before);
+        if (Objects.equals(before, after)) {
+            return;
+        }
+        checkManager(exchange, after, ResponseCode.SYSTEM_ERROR);
+        checkRemaining(before, after);
+        store(name, before, after);
+        List<AclEntry> old = before == null ? List.of() : before.entries();
+        List<AclEntry> next = after == null ? List.of() : after.entries();
+        Who who = Who.of(exchange);
+        if (change.startsWith("user")) {
+            Audit.changed(change, name, who, describe(before), describe(after));
+        }
+        without(old, next).forEach(entry -> Audit.changed("acl entry removed", name, who, entry.toString(), "none"));
+        without(next, old).forEach(entry -> Audit.changed("acl entry added", name, who, "none", entry.toString()));
+    }
+
+    private static Stream<AclEntry> without(List<AclEntry> entries, List<AclEntry> others) {
+        Set<AclEntry> excluded = Set.copyOf(others);
+        return entries.stream().filter(entry -> !excluded.contains(entry));
+    }
+
+    private static String describe(@Nullable StoredUser user) {
+        return user == null
+                ? "none"
+                : (user.superUser() ? "super" : "normal") + (user.enabled() ? ", enabled" : ", disabled");
+    }
+
+    /** A normal user may manage only users that can do nothing that it cannot do itself. */
+    private void checkManager(Exchange exchange, @Nullable StoredUser user, int superUserCode) {
+        if (user == null || !access.isEnabled()) {
+            return;
+        }
+        Account manager = access.accountOf(exchange);
+        if (manager != null && manager.isSuper()) {
+            return;
+        }
+        if (manager == null || user.superUser()) {
+            throw new RequestFailed(superUserCode, "only a super user may create, change or delete a super user");
+        }
+        for (AclEntry entry : user.entries()) {
+            if (!manager.rights().include(entry)) {
+                throw new RequestFailed(
+                        ResponseCode.NO_PERMISSION,
+                        Acl.subjectOf(manager.name()) + " may not manage a user with [" + entry
+                                + "], because it lacks that right itself; ask a super user");
+            }
+        }
+    }
+
+    private void checkRemaining(@Nullable StoredUser before, @Nullable StoredUser after) {
+        if (before == null) {
+            return;
+        }
+        if (access.isEnabled()
+                && isActiveSuper(before)
+                && (after == null || !isActiveSuper(after))
+                && accounts.users().filter(row -> isActiveSuper(row.user())).count() == 1) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    before.name() + " is the last super user; first create another with 'pharos user create --super'");
+        }
+        String key = accounts.configuredBy(before.name());
+        if (after == null && key != null) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    key + " would create " + before.name() + " again; disable the user, or first remove that key from"
+                            + " each replica's configuration and restart it");
+        }
+    }
+
+    private static boolean isActiveSuper(StoredUser user) {
+        return user.superUser() && user.enabled();
+    }
+
+    private void store(String name, @Nullable StoredUser before, @Nullable StoredUser after) {
+        byte[] record = after == null ? UserTable.delete(name) : checkedRecord(after);
+        long growth = (after == null ? 0 : after.retainedBytes()) - (before == null ? 0 : before.retainedBytes());
+        memory.require(growth, ResponseCode.SYSTEM_ERROR, "the user was not changed");
+        try {
+            log.commit(record);
+        } catch (IOException failure) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE, "change not flushed; send it again: " + failure.getMessage());
+        }
+    }
+
+    private static byte[] checkedRecord(StoredUser user) {
+        String name = user.name();
+        if (name.isBlank() || name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
+            throw invalid("a user name has 1 to " + MAX_NAME_CHARS + " characters, and no control characters");
+        }
+        try {
+            Rights unused = new Rights(user.entries());
+        } catch (IllegalArgumentException address) {
+            throw invalid("sourceIps: " + Quoted.bounded(String.valueOf(address.getMessage())));
+        }
+        byte[] record = UserTable.put(user);
+        if (record.length > MAX_USER_BYTES) {
+            throw invalid("the entries of a user may take " + MAX_USER_BYTES + " bytes, and these need " + record.length
+                    + "; replace names by a prefix, such as Topic:shop-*");
+        }
+        return record;
+    }
+
+    /** Stores the users that the configuration creates. A refusal leaves the rest to the next call. */
+    synchronized void storeConfigured() {
+        try {
+            for (UserTable.Row row : accounts.unstored().toList()) {
+                log.requireSettled();
+                StoredUser user = row.user();
+                store(user.name(), null, user);
+                Audit.changed(
+                        "user created", user.name(), new Who(row.account().source(), null), "none", describe(user));
+            }
+        } catch (RequestFailed notYet) {
+            LOG.debug("configured users not stored yet reason=[{}]", notYet.remark());
+        }
+    }
+
+    private static RequestFailed invalid(String reason) {
+        return new RequestFailed(ResponseCode.INVALID_PARAMETER, reason);
+    }
+}

@@ -1,0 +1,90 @@
+package io.pharos.broker.access.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.remoting.RequestTable;
+import io.pharos.server.AccessSetup;
+import io.pharos.server.ServerMetrics;
+import io.pharos.server.access.Plane;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** The replicated users of a broker, and the requests about them. Thread-safe. */
+public final class UserService {
+    private final AccessControl access;
+    private final UserChanges changes;
+    private final UserHandlers handlers;
+    private final UserQueries queries;
+
+    public UserService(AccessControl access, AccessSetup setup, StateLog state, MemoryBudget memory, Clock clock) {
+        this.access = access;
+        UserTable table = access.accounts.table();
+        changes = new UserChanges(
+                access,
+                state.changesOf(table),
+                memory.open("users", MemoryBudget.Kind.STORED, 1).countBy(table::retainedBytes));
+        SecretTransfer transfer = new SecretTransfer(access.accounts, setup.peerCredential());
+        handlers = new UserHandlers(access.accounts, changes, transfer, clock);
+        queries = new UserQueries(
+                access,
+                transfer,
+                exchange -> setup.rules().admits(Plane.OPERATOR, exchange.connection(), exchange.command()),
+                clock);
+    }
+
+    public StateComponent component() {
+        return access.accounts.table();
+    }
+
+    /** {@code admin} may block. */
+    public void enter(RequestTable.Builder table, Executor admin) {
+        handlers.enter(table, admin);
+        queries.enter(table, admin);
+    }
+
+    /** Whether the configuration creates a user that is not stored yet. */
+    public boolean hasUnstoredUsers() {
+        return access.accounts.unstored().findAny().isPresent();
+    }
+
+    /** Tries to store those users. Blocks. */
+    public void storeConfigured() {
+        changes.storeConfigured();
+    }
+
+    /** Fails the startup if the key file was forgotten. Another key does not, so that a lost one can be replaced. */
+    public void requireKeyFile() throws IOException {
+        if (access.accounts.keyFile() == null && access.accounts.table().unreadable() > 0) {
+            throw new IOException("the users' secrets in this store are encrypted; set userKeyFile to the file that the"
+                    + " group's other replicas have");
+        }
+    }
+
+    public Map<String, String> runtimeInfo() {
+        String mode = !access.isEnabled()
+                ? "off"
+                : access.isReportOnly()
+                        ? "report-only"
+                        : access.evaluator.isAuthorizing() ? "enforced" : "authentication-only";
+        return Map.of(
+                "pharosAccessMode",
+                mode,
+                "pharosUnreadableSecrets",
+                Long.toString(access.accounts.table().unreadable()));
+    }
+
+    public void show(ServerMetrics metrics) {
+        access.denials.show(metrics);
+        metrics.gauge(
+                "pharos_users",
+                "Stored users.",
+                () -> access.accounts.table().rows().size());
+        metrics.gauge(
+                "pharos_access_enforced",
+                "1 while requests without a valid signature are denied.",
+                () -> access.isEnabled() && !access.isReportOnly() ? 1 : 0);
+    }
+}
