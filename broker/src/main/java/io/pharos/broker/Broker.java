@@ -2,6 +2,8 @@ package io.pharos.broker;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.access.internal.AccessControl;
+import io.pharos.broker.access.internal.feature.AccessFeature;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.internal.feature.ClientsFeature;
 import io.pharos.broker.client.internal.feature.MembershipFeature;
@@ -94,16 +96,28 @@ public final class Broker implements AutoCloseable {
         this.config = config;
         this.threads = threads;
         Clock clock = threads.clock();
-        AccessSetup access = access(config.get(), threads.keeping(), clock);
+        AccessSetup planes = access(config.get(), threads.keeping(), clock);
+        AccessControl users = new AccessControl(
+                config, planes.credentials(), task -> threads.keeping().schedule(Duration.ZERO, task), clock);
+        AccessSetup access = new AccessSetup(
+                planes.rules().withSigners(users::signer), planes.credentials(), planes.peerCredential());
         Arrivals arrivals = new Arrivals();
         StorageFeature storage = new StorageFeature(config, arrivals, threads.delaying(), threads.snapshots(), clock);
         features = new Assembly(config, storage, access.rules(), threads, arrivals);
         LogLimiter noise = new LogLimiter(clock, "requests that changed nothing", LOG_PERIOD, LOG_LINES);
         try {
             addFeatures(
-                    new FeatureContext(config, MemoryBudget.ofHeap(), threads.timer(), threads.keeping(), noise, clock),
+                    new FeatureContext(
+                            config,
+                            MemoryBudget.ofHeap(),
+                            threads.timer(),
+                            threads.keeping(),
+                            noise,
+                            clock,
+                            users.guard()),
                     storage,
-                    access);
+                    access,
+                    users);
             further.forEach(feature -> features.add(feature.apply(storage)));
             server = features.recover(noise)
                     .name("broker")
@@ -131,13 +145,15 @@ public final class Broker implements AutoCloseable {
     }
 
     /** The list of features. Each may use the ones before it; they start in this order, and stop in reverse. */
-    private void addFeatures(FeatureContext context, StorageFeature storage, AccessSetup access) throws IOException {
+    private void addFeatures(FeatureContext context, StorageFeature storage, AccessSetup access, AccessControl users)
+            throws IOException {
         MessageStore store = storage.store();
         features.add(new MemoryFeature(context.memory()));
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
+        var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
         var offsetsFeature = features.add(new OffsetsFeature(context, storage, topicsFeature, groups));
         Offsets offsets = offsetsFeature.table();
         var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
@@ -162,7 +178,7 @@ public final class Broker implements AutoCloseable {
         var send = features.add(new SendFeature(context, store, topics, clients, transactions, timers, stats));
         send.deduplicateBy(dedup.deduplicator());
         var frontEnds = features.add(new FrontEndFeature(
-                context, topics, groups, registry, nameServers, access, listening, threads.metrics()));
+                context, topics, groups, registry, nameServers, access, rights, listening, threads.metrics()));
         var popThreads =
                 new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
         features.add(new PopFeature(

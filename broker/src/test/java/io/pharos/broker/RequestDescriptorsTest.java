@@ -63,14 +63,14 @@ class RequestDescriptorsTest {
         // docs/compatibility.md has the same list.
         assertThat(codes(request -> request.plane() == Plane.OPERATOR))
                 .containsExactly(
-                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 401, 31_040, 31_051,
-                        31_052, 31_053, 31_120, 31_121);
+                        17, 18, 25, 200, 207, 215, 222, 225, 306, 309, 314, 316, 323, 329, 353, 401, 3001, 3002, 3003,
+                        3006, 3007, 3008, 31_040, 31_051, 31_052, 31_053, 31_101, 31_102, 31_120, 31_121);
     }
 
     @Test
     void requestsOfOtherServersAreOnTheBrokerPlane() {
         assertThat(codes(request -> request.plane() == Plane.BROKER))
-                .containsExactly(43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089);
+                .containsExactly(43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089, 31_110);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.feature.OffsetsFeature;
+import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
@@ -57,7 +58,8 @@ final class StoredFeatures {
                 scheduler,
                 scheduler,
                 new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20),
-                clock);
+                clock,
+                AccessGuard.OPEN);
     }
 
     /** Adds a feature after the recovery, and runs its periodic work. */

@@ -509,7 +509,12 @@ public final class Clients {
 
     /** The connection of a group's producers, each in turn; null if none is connected. */
     public @Nullable Connection nextProducer(String group) {
-        return producers.next(group);
+        return nextProducer(group, connection -> true);
+    }
+
+    /** The same among the connections that meet a condition, which must be quick. */
+    public @Nullable Connection nextProducer(String group, Predicate<Connection> eligible) {
+        return producers.next(group, eligible);
     }
 
     /** The connected producers by group. */

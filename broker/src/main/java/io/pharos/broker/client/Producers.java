@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Who produces in which group. Thread-safe. */
@@ -41,10 +42,10 @@ final class Producers {
     }
 
     /** An open connection of a group, taken in turn; null if it has none. */
-    synchronized @Nullable Connection next(String group) {
+    synchronized @Nullable Connection next(String group, Predicate<Connection> eligible) {
         Set<Session> sessions = groups.getOrDefault(group, Set.of());
         Session first = sessions.stream()
-                .filter(session -> session.connection.isOpen())
+                .filter(session -> session.connection.isOpen() && eligible.test(session.connection))
                 .findFirst()
                 .orElse(null);
         if (first == null) {

@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
  * it, clients go on without. Source of the codes: the original's {@code RequestCode}, of 5.5.0 and 4.9.7.
  */
 public final class Unsupported {
-    private static final String ACCESS =
-            "access is controlled by operatorAllow, operatorSigned and credentialsFile in the"
-                    + " broker's configuration file";
 
     private Unsupported() {}
 
@@ -33,9 +30,8 @@ public final class Unsupported {
 
     private static @Nullable String ofServers(int code) {
         return switch (code) {
-            case 50, 51, 52, 53, 54 -> "there is no plain_acl.yml here; " + ACCESS;
-            case 3001, 3002, 3003, 3004, 3005, 3006, 3007, 3008, 3009, 3010 ->
-                "users and ACLs are not supported; " + ACCESS;
+            case 50, 51, 52, 53, 54 ->
+                "ACL 1.0 files are not changed over the network; edit plain_acl.yml, which is reloaded, or use 'pharos acl import'";
             case 354, 355 -> "there is no RocksDB here; consume queues and tables are plain files";
             case 902, 903 -> "broker containers are not supported; start and stop each as a process of its own";
             case 906, 908 -> "a slave never acts as the master here; use enableControllerMode=true for failover";

@@ -63,8 +63,8 @@ final class Brokers {
         }
         return core.cluster()
                 .cachedRoute(topic)
-                .thenCompose(route -> core.cluster()
-                        .call(masterOf(route, brokerName, topic), caller.sign(request), wait.plus(FORWARD_TIMEOUT)))
+                .thenCompose(route ->
+                        core.forward(caller, masterOf(route, brokerName, topic), request, wait.plus(FORWARD_TIMEOUT)))
                 .whenComplete((response, failure) -> {
                     if (failure != null && Statuses.causeOf(failure) instanceof IOException) {
                         // The client's next attempt then finds a new master.

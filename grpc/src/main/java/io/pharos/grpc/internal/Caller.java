@@ -42,13 +42,12 @@ final class Caller implements VerifiedConnection {
             return;
         }
         accessKey = signed.accessKey();
-        Credential known = core.credential(accessKey);
         String date = headers.get(DATE);
-        credential = known != null
-                        && date != null
-                        && Signatures.isSignatureOf(date, HexFormat.of().parseHex(signed.signature()), known)
-                ? known
-                : null;
+        byte[] signature = HexFormat.of().parseHex(signed.signature());
+        credential = core.credentials(accessKey).stream()
+                .filter(known -> date != null && Signatures.isSignatureOf(date, signature, known))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The same client after its call has ended. */
@@ -95,6 +94,11 @@ final class Caller implements VerifiedConnection {
 
     String clientId() {
         return clientId;
+    }
+
+    /** Identifies its session. A client that names the id of another user's client gets a session of its own. */
+    String sessionKey() {
+        return credential == null ? clientId : credential.accessKey() + "\n" + clientId;
     }
 
     PeerConnection connection() {

@@ -1,6 +1,8 @@
 package io.pharos.grpc.internal;
 
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -47,7 +49,7 @@ final class CheckRelay {
     private @Nullable RemotingClient client;
     private boolean closed;
 
-    /** The heartbeat carries the credential of {@code signer}. */
+    /** The heartbeat carries the server's credential, or without access control that of {@code signer}. */
     private record Registration(ClientSession signer, SortedSet<String> topics) {}
 
     CheckRelay(BrokerCore core) {
@@ -109,7 +111,10 @@ final class CheckRelay {
             }
             Request heartbeat = HeartBeat.of(new HeartBeatBody(
                     "grpc@" + core.config().address(), registration.topics, new TreeMap<>(), 0, false));
-            CompletableFuture<?> unused = client.call(master, registration.signer.sign(heartbeat), REFRESH_PERIOD);
+            Credential server = core.serverCredential();
+            Request signed =
+                    server == null ? registration.signer.sign(heartbeat) : new SignedRequest(heartbeat, server);
+            CompletableFuture<?> unused = client.call(master, signed, REFRESH_PERIOD);
         } catch (IOException unusableTlsFiles) {
             closed = true;
             LOG.error(
@@ -122,7 +127,8 @@ final class CheckRelay {
         List<ClientSession> candidates = producers.getOrDefault(String.valueOf(check.topic()), List.of());
         int first = ThreadLocalRandom.current().nextInt(Math.max(1, candidates.size()));
         for (int i = 0; i < candidates.size(); i++) {
-            if (candidates.get((first + i) % candidates.size()).deliver(check)) {
+            ClientSession producer = candidates.get((first + i) % candidates.size());
+            if (core.mayPublish(producer, String.valueOf(check.topic())) && producer.deliver(check)) {
                 break;
             }
         }

@@ -62,9 +62,9 @@ final class ClientSessions {
 
     /** The caller's session, which is created if necessary. */
     ClientSession of(Caller caller) {
-        ClientSession session = sessions.get(caller.clientId());
+        ClientSession session = sessions.get(caller.sessionKey());
         if (session != null && !session.isOpen()) {
-            end(caller.clientId(), session);
+            end(caller.sessionKey(), session);
             session = null;
         }
         if (session == null) {
@@ -76,7 +76,7 @@ final class ClientSessions {
             }
             requireMemory(RETAINED_PER_SESSION, "no further gRPC client is served");
             session = sessions.computeIfAbsent(
-                    caller.clientId(), id -> new ClientSession(core, brokers, caller, renewals));
+                    caller.sessionKey(), id -> new ClientSession(core, brokers, caller, renewals));
         }
         session.heard(caller);
         return session;
@@ -124,7 +124,7 @@ final class ClientSessions {
     }
 
     void stopRenewing(Caller caller, String handle) {
-        ClientSession session = sessions.get(caller.clientId());
+        ClientSession session = sessions.get(caller.sessionKey());
         if (session != null) {
             session.renewals().remove(handle);
         }
@@ -132,7 +132,7 @@ final class ClientSessions {
 
     /** The request timeout of the caller's settings; 0 if it is unknown. */
     long requestTimeoutMillis(Caller caller) {
-        ClientSession session = sessions.get(caller.clientId());
+        ClientSession session = sessions.get(caller.sessionKey());
         return session == null ? 0 : session.requestTimeoutMillis();
     }
 
@@ -143,7 +143,7 @@ final class ClientSessions {
             String group = Resources.group(request.getGroup());
             of(caller).joinGroup(group);
         }
-        ClientSession session = sessions.get(caller.clientId());
+        ClientSession session = sessions.get(caller.sessionKey());
         CompletableFuture<?> registered = CompletableFuture.completedFuture(null);
         if (session != null) {
             session.heard(caller);
@@ -154,12 +154,12 @@ final class ClientSessions {
     }
 
     CompletableFuture<NotifyClientTerminationResponse> terminate(Caller caller) {
-        ClientSession session = sessions.get(caller.clientId());
+        ClientSession session = sessions.get(caller.sessionKey());
         if (session != null) {
             // The client ends its stream itself; it would reopen one that the server ends.
             session.forgetStreams();
             session.renewals().releaseAll();
-            end(caller.clientId(), session);
+            end(caller.sessionKey(), session);
         }
         return CompletableFuture.completedFuture(NotifyClientTerminationResponse.newBuilder()
                 .setStatus(Statuses.OK)

@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.ListDenials;
 import io.pharos.remoting.LogLimiter;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +47,8 @@ final class Statuses {
             return of(refusal.code(), message);
         }
         if (cause instanceof RequestFailed refusal) {
-            return of(codeOf(refusal.code()), refusal.remark());
+            boolean denied = refusal.code() == ResponseCode.NO_PERMISSION && ListDenials.isDenial(refusal.remark());
+            return of(denied ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
         }
         if (cause instanceof RejectedExecutionException) {
             return of(Code.TOO_MANY_REQUESTS, "the broker is busy; try again later");

@@ -9,6 +9,17 @@ import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.CheckAccess;
+import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.ForwardRequest;
+import io.pharos.protocol.internal.access.GetAcl;
+import io.pharos.protocol.internal.access.ListAcls;
+import io.pharos.protocol.internal.access.ListDenials;
+import io.pharos.protocol.internal.access.ListUsers;
+import io.pharos.protocol.internal.access.PutAcl;
+import io.pharos.protocol.internal.access.RotateSecret;
+import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.SetQuota;
@@ -121,7 +132,23 @@ public final class BrokerRequests {
             ChangeInvisibleTime.SPEC,
             PopNotification.SPEC,
             PollingInfo.SPEC,
-            BatchAck.SPEC);
+            BatchAck.SPEC,
+            UserRequest.CREATE,
+            UserRequest.UPDATE,
+            UserRequest.DELETE,
+            UserRequest.GET,
+            UserRequest.LIST,
+            PutAcl.CREATE,
+            PutAcl.UPDATE,
+            DeleteAcl.SPEC,
+            GetAcl.SPEC,
+            ListAcls.SPEC,
+            ListUsers.SPEC,
+            AddUser.SPEC,
+            RotateSecret.SPEC,
+            CheckAccess.SPEC,
+            ListDenials.SPEC,
+            ForwardRequest.SPEC);
 
     private BrokerRequests() {}
 }

@@ -103,7 +103,7 @@ public final class MasterGate implements Interceptor {
                 throw new RequestFailed(ResponseCode.NO_PERMISSION, "this request cannot be relayed");
             }
             Connection client = new RelayedConnection(
-                    exchange.connection(), request.peer(), Set.copyOf(request.certificateNames()));
+                    exchange.connection(), request.peer(), Set.copyOf(request.certificateNames()), true);
             return dispatcher.get().dispatch(client, request.command());
         });
     }
@@ -179,7 +179,7 @@ public final class MasterGate implements Interceptor {
 
     private boolean tryRelease(Held call) {
         Route now = route;
-        boolean oneHop = call.exchange.connection() instanceof RelayedConnection;
+        boolean oneHop = call.exchange.connection() instanceof RelayedConnection client && client.sameGroup();
         if (now.kind() == Route.Kind.LOCAL) {
             serve(call);
         } else if (now.kind() == Route.Kind.RELAY && oneHop) {

@@ -9,8 +9,13 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A client of another replica, as the master's handlers and gates see it. Nothing can be sent to it. */
-record RelayedConnection(Connection replica, String peer, Set<String> certificateNames) implements Connection {
+/**
+ * A client of another broker, as the master's handlers and gates see it. Nothing can be sent to it.
+ *
+ * @param sameGroup whether that broker is a replica of this group, whose requests are not relayed again
+ */
+public record RelayedConnection(Connection replica, String peer, Set<String> certificateNames, boolean sameGroup)
+        implements Connection {
     @Override
     public long id() {
         return replica.id();

@@ -3,6 +3,7 @@ package io.pharos.broker.feature.internal;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -14,9 +15,16 @@ import java.util.concurrent.Executor;
  * @param timer for short tasks: deadlines, long polls, probes
  * @param background for periodic work that may write small files
  * @param noise bounds the log lines that clients cause
+ * @param guard checks rights that a request's descriptor cannot name
  */
 public record FeatureContext(
-        LiveConfig config, MemoryBudget memory, Scheduler timer, Scheduler background, LogLimiter noise, Clock clock) {
+        LiveConfig config,
+        MemoryBudget memory,
+        Scheduler timer,
+        Scheduler background,
+        LogLimiter noise,
+        Clock clock,
+        AccessGuard guard) {
     /** Runs tasks on the background thread. */
     public Executor backgroundExecutor() {
         return task -> background.schedule(Duration.ZERO, task);

@@ -8,6 +8,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -16,6 +17,9 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.ServerMetrics;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +36,28 @@ public interface BrokerCore {
     CompletionStage<Reply> dispatch(VerifiedConnection client, Request request, Language language);
 
     /**
-     * Applies the rule of the client plane, before a call's request is read.
+     * Applies the rule of the client plane and authenticates the user, before a call's request is read.
      *
      * @throws io.pharos.protocol.frame.RequestFailed if they refuse the client
      */
     void authenticate(VerifiedConnection client);
 
-    /** The credential with an access key; null if there is none. */
+    /** The secrets that an access key may sign with: none, one, or two during a rotation. */
+    List<Credential> credentials(String accessKey);
+
+    /**
+     * Passes a client's request to a broker of another group, which decides on it as on one of its own clients.
+     *
+     * @throws io.pharos.protocol.frame.RequestFailed if this broker denies it already
+     */
+    CompletableFuture<Command> forward(VerifiedConnection client, String address, Request request, Duration timeout);
+
+    /** Whether a client may send to a topic, and so may see its half messages. */
+    boolean mayPublish(VerifiedConnection client, String topic);
+
+    /** The credential with which this broker acts for all its clients; null without one, or without access control. */
     @Nullable
-    Credential credential(String accessKey);
+    Credential serverCredential();
 
     /** A client that sent heartbeats is gone. */
     void closed(Connection client);

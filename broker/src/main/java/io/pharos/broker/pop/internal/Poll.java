@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.remoting.Connection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * A pop or a notification request on its way to a result.
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * @param notifyOnly whether it only waits until {@link Popped#remaining} is positive
  * @param deadlineNanos monotonic time at which it stops waiting
  * @param consumer nothing is delivered once this is closed
+ * @param allowed whether the consumer still has the right to the messages
  */
 record Poll(
         PopMessage request,
@@ -17,13 +19,18 @@ record Poll(
         boolean notifyOnly,
         long deadlineNanos,
         Connection consumer,
+        BooleanSupplier allowed,
         CompletableFuture<Popped> result) {
     private static final int CHARS_PER_SLOT = 32;
     private static final int ID_CHARS_PER_SLOT = 256;
     private static final long HASH_MULTIPLIER = 0x100000001B3L;
 
     boolean isOverdue(long nowNanos) {
-        return nowNanos - deadlineNanos >= 0 || !consumer.isOpen();
+        return nowNanos - deadlineNanos >= 0 || !isWanted();
+    }
+
+    boolean isWanted() {
+        return consumer.isOpen() && allowed.getAsBoolean();
     }
 
     /** Whether no other poll can find a message when this one finds none. */

@@ -238,7 +238,7 @@ final class Poller implements LongPoll {
 
     /** Returns false if another thread continues to run the poller. */
     private boolean serve(Poll poll, Lane lane) throws IOException {
-        if (!poll.consumer().isOpen()) {
+        if (!poll.isWanted()) {
             poll.result().complete(Popped.NOTHING);
             return true;
         }

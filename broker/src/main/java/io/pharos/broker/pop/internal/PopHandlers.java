@@ -2,6 +2,9 @@ package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.pull.PullObserver;
+import io.pharos.broker.request.internal.AccessGuard;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -28,14 +31,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** The requests of pop consumers. */
 public final class PopHandlers {
     private final PopService service;
     private final PullObserver observer;
+    private final AccessGuard guard;
 
     /** {@code observer} is notified of delivered messages. */
-    public PopHandlers(PopService service, PullObserver observer) {
+    public PopHandlers(PopService service, PullObserver observer, AccessGuard guard) {
+        this.guard = guard;
         this.service = service;
         this.observer = observer;
     }
@@ -55,7 +61,9 @@ public final class PopHandlers {
     }
 
     private CompletionStage<Reply> pop(PopMessage request, Exchange exchange) {
-        return service.pop(request, exchange.connection()).thenApply(popped -> {
+        BooleanSupplier allowed = guard.watch(
+                exchange, Action.SUB, List.of(Resource.group(request.group()), Resource.topic(request.topic())));
+        return service.pop(request, exchange.connection(), allowed).thenApply(popped -> {
             if (popped.deliveries().isEmpty()) {
                 return nothing(PopCodes.POLLING_TIMEOUT, popped);
             }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Pop, acknowledgement and change of invisible time. Each takes effect once it is confirmed in the log. Thread-safe. */
@@ -132,7 +133,7 @@ public final class PopService implements MasterService {
         }
     }
 
-    CompletableFuture<Popped> pop(PopMessage request, Connection consumer) {
+    CompletableFuture<Popped> pop(PopMessage request, Connection consumer, BooleanSupplier allowed) {
         if (request.maxMessages() < 1 || request.maxMessages() > PopMessage.MAX_MESSAGES) {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
@@ -143,11 +144,11 @@ public final class PopService implements MasterService {
         PopFilter filter = PopFilter.of(request.expressionType(), request.expression(), setup.filters);
         String sql = filter.sql();
         if (sql == null) {
-            return poll(request, filter, false, consumer);
+            return poll(request, filter, false, consumer, allowed);
         }
         // An invalid expression is refused at once, not when the next message arrives.
         return CompletableFuture.supplyAsync(() -> setup.filters.get(sql), setup.filters.executor())
-                .thenCompose(compiled -> poll(request, filter, false, consumer));
+                .thenCompose(compiled -> poll(request, filter, false, consumer, allowed));
     }
 
     /** Completes with whether a pop may find a message. */
@@ -165,17 +166,17 @@ public final class PopService implements MasterService {
                 null,
                 request.ordered(),
                 request.attemptId());
-        return poll(pop, PopFilter.ALL, true, consumer).thenApply(found -> found.remaining() > 0);
+        return poll(pop, PopFilter.ALL, true, consumer, () -> true).thenApply(found -> found.remaining() > 0);
     }
 
     private CompletableFuture<Popped> poll(
-            PopMessage request, PopFilter filter, boolean notifyOnly, Connection consumer) {
+            PopMessage request, PopFilter filter, boolean notifyOnly, Connection consumer, BooleanSupplier allowed) {
         checkMaster();
         List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
         long waitMillis =
                 context.polls().isReleased() ? 0 : Math.max(0, Math.min(request.pollMillis(), MAX_POLL_MILLIS));
         long deadline = context.setup().clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        Poll poll = new Poll(request, filter, notifyOnly, deadline, consumer, new CompletableFuture<>());
+        Poll poll = new Poll(request, filter, notifyOnly, deadline, consumer, allowed, new CompletableFuture<>());
         if (ticking == null) {
             startTicking();
         }

@@ -1,6 +1,7 @@
 package io.pharos.broker.replication.internal;
 
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
@@ -98,6 +99,7 @@ public final class SlaveAdmission {
                     AddressList allowed = config.addresses(key);
                     return allowed == null || PeerHosts.contains(allowed, host);
                 })
+                && !AccessKeys.authenticates(config)
                 && !config.get(ServerKeys.CLIENT_SIGNED)
                 && !config.get(ServerKeys.BROKER_SIGNED)
                 && config.names(ServerKeys.CLIENT_CERTIFICATES).isEmpty()

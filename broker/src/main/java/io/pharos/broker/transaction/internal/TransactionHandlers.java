@@ -1,5 +1,8 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.broker.request.internal.AccessGuard;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;
@@ -20,7 +23,7 @@ import io.pharos.server.access.Who;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +33,11 @@ public final class TransactionHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionHandlers.class);
 
     private final Transactions transactions;
+    private final AccessGuard guard;
     private final LogLimiter noise;
 
-    public TransactionHandlers(Transactions transactions, LogLimiter noise) {
+    public TransactionHandlers(Transactions transactions, AccessGuard guard, LogLimiter noise) {
+        this.guard = guard;
         this.transactions = transactions;
         this.noise = noise;
     }
@@ -52,11 +57,12 @@ public final class TransactionHandlers {
     /**
      * Sends checks over the connections of remoting producers.
      *
-     * @param producers a live connection of a producer group; null if it has none
+     * @param producers a live connection of a producer group that may send to a topic; null if it has none
      */
-    public static TransactionChecker checker(String brokerName, Function<String, @Nullable Connection> producers) {
+    public static TransactionChecker checker(
+            String brokerName, BiFunction<String, String, @Nullable Connection> producers) {
         return (group, topic) -> {
-            Connection connection = producers.apply(group);
+            Connection connection = producers.apply(group, topic);
             if (connection == null) {
                 return null;
             }
@@ -74,7 +80,7 @@ public final class TransactionHandlers {
     private CompletionStage<Reply> end(EndTransaction request, Exchange exchange) {
         CompletionStage<@Nullable Void> ended;
         try {
-            ended = transactions.end(request);
+            ended = transactions.end(request, topic -> guard.require(exchange, Action.PUB, Resource.topic(topic)));
         } catch (RequestFailed refusal) {
             ended = CompletableFuture.failedFuture(refusal);
         }

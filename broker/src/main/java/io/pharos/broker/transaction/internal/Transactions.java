@@ -151,8 +151,8 @@ public final class Transactions {
         return open != null && open.claim.get() == null;
     }
 
-    /** Ends the transaction that a producer names by its offsets. */
-    public CompletionStage<@Nullable Void> end(EndTransaction request) {
+    /** Ends the transaction that a producer names by its offsets. {@code checkTopic} throws unless the producer may send to it. */
+    public CompletionStage<@Nullable Void> end(EndTransaction request, Consumer<String> checkTopic) {
         StoreAnswers.checkMaster(store);
         if (request.decision() == 0) {
             return CompletableFuture.completedFuture(null);
@@ -165,9 +165,9 @@ public final class Transactions {
                     request.messageId(),
                     decision,
                     ResponseCode.SYSTEM_ERROR,
-                    half -> checkOwner(half, request));
+                    half -> checkOwner(half, request, checkTopic));
         }
-        checkOwner(open.half, request);
+        checkOwner(open.half, request, checkTopic);
         if (!open.half.isReappended() && open.half.queueOffset() != request.queueOffset()) {
             throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "The transaction state table offset wrong");
         }
@@ -186,7 +186,8 @@ public final class Transactions {
         return decideLate(offset, id, decision, ResponseCode.QUERY_NOT_FOUND, half -> {});
     }
 
-    private static void checkOwner(Half half, EndTransaction request) {
+    private static void checkOwner(Half half, EndTransaction request, Consumer<String> checkTopic) {
+        checkTopic.accept(half.topic());
         if (!half.group().equals(request.producerGroup())) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
@@ -230,7 +231,11 @@ public final class Transactions {
         }
         // An operator may have reopened it.
         OpenTransaction reopened = table.find(half.id());
-        return reopened != null && reopened.half.group().equals(half.group()) ? reopened : discarded.reopen(half);
+        return reopened != null
+                        && reopened.half.group().equals(half.group())
+                        && reopened.half.topic().equals(half.topic())
+                ? reopened
+                : discarded.reopen(half);
     }
 
     private CompletionStage<@Nullable Void> repeated(

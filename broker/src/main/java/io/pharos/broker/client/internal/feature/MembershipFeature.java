@@ -51,13 +51,14 @@ public record MembershipFeature(
                                 .toList())
                         .onAnyReplica(),
                 client(CheckClientConfig.SPEC, Action.SUB)
-                        .on(
+                        .onGroupAndNamedTopic(
                                 CheckClientConfig::group,
                                 request -> request.subscription() == null
                                         ? null
                                         : request.subscription().topic())
                         .onAnyReplica(),
                 client(GetConsumerListByGroup.SPEC, Action.SUB)
+                        .or(Action.GET)
                         .onGroup(GetConsumerListByGroup::consumerGroup)
                         .onAnyReplica(),
                 client(LockQueues.LOCK, Action.SUB)
@@ -70,7 +71,7 @@ public record MembershipFeature(
                 query(GetProducerConnectionList.SPEC),
                 query(GetAllProducerInfo.SPEC),
                 query(QuerySubscriptionByConsumer.SPEC)
-                        .on(QuerySubscriptionByConsumer::group, QuerySubscriptionByConsumer::topic));
+                        .onGroupAndNamedTopic(QuerySubscriptionByConsumer::group, QuerySubscriptionByConsumer::topic));
         GroupAdmission admission = new GroupAdmission(
                 groups, topics, broker.pool(Pool.CREATING), nameServers::announced, clients.role()::isMaster);
         new ClientHandlers(clients.registry(), clients.locks(), admission, clients.stuck(), pulling::subscribed)
@@ -80,7 +81,7 @@ public record MembershipFeature(
     }
 
     private static List<Resource> subscriptions(HeartBeat request) {
-        return HeartBeatBody.decode(request.body().duplicate()).consumerGroups().values().stream()
+        return HeartBeatBody.decode(request.body().duplicate(), skipped -> {}).consumerGroups().values().stream()
                 .flatMap(member -> Stream.concat(
                         Stream.of(Resource.group(member.group())),
                         member.subscriptions().keySet().stream().map(Resource::topic)))

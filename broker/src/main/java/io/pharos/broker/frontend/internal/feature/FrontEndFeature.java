@@ -2,9 +2,11 @@ package io.pharos.broker.frontend.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
+import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.broker.access.internal.feature.AccessFeature;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerConfig;
@@ -20,6 +22,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.registration.NameServerStatus;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.topic.Topics;
@@ -33,6 +36,7 @@ import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Gate;
@@ -43,8 +47,8 @@ import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.RemotingSetup;
 import io.pharos.server.ServerMetrics;
-import io.pharos.server.access.Credentials;
 import io.pharos.server.access.Plane;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +68,9 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final Scheduler timer;
     private final Clock clock;
     private final MemoryBudget memory;
-    private final AccessSetup access;
+    private final AccessFeature rights;
+    private final Forwarding forwarding;
+    private final @Nullable Supplier<Credential> peerCredential;
     private final Clients clients;
     private final ClusterClient cluster;
     private final CompletableFuture<RemotingServer> server;
@@ -80,6 +86,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             Clients clients,
             NameServers nameServers,
             AccessSetup access,
+            AccessFeature rights,
             CompletableFuture<RemotingServer> server,
             ServerMetrics metrics) {
         config = context.config();
@@ -88,7 +95,8 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         memory = context.memory();
         this.topics = topics;
         this.groups = groups;
-        this.access = access;
+        this.rights = rights;
+        peerCredential = access.peerCredential();
         this.clients = clients;
         this.server = server;
         this.metrics = metrics;
@@ -103,17 +111,25 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                 access.peerCredential(),
                 clock,
                 timer);
+        forwarding = new Forwarding(cluster, rights.control().isEnabled(), access.peerCredential() != null, clock);
     }
 
     @Override
     public void contribute(Contributions broker) {
-        broker.requests(query(GetGrpcEndpoint.SPEC).onTopic(GetGrpcEndpoint::topic))
+        broker.requests(replica(ForwardRequest.SPEC, Action.UPDATE))
+                .onEventLoop(
+                        ForwardRequest.SPEC,
+                        (request, exchange) -> forwarding.serve(
+                                request, exchange, broker.dispatcher().get()));
+        broker.requests(query(GetGrpcEndpoint.SPEC).sentBy(Authorization.Audience.ANYBODY))
                 .onEventLoop(
                         GetGrpcEndpoint.SPEC,
                         Handler.answering((request, exchange) ->
                                 Reply.ok(grpcEndpoint(request.topic()).toExt())));
         for (RequestDescriptor<GrpcCall> call : List.of(
-                query(GrpcCall.ROUTE), client(GrpcCall.PRODUCER, Action.PUB), client(GrpcCall.CONSUMER, Action.SUB))) {
+                query(GrpcCall.ROUTE).or(Action.PUB, Action.SUB),
+                client(GrpcCall.PRODUCER, Action.PUB),
+                client(GrpcCall.CONSUMER, Action.SUB))) {
             broker.requests(call.on(FrontEndFeature::resources).onAnyReplica())
                     .onEventLoop(call.spec(), Handler.answering((request, exchange) -> Reply.OK));
         }
@@ -144,13 +160,29 @@ public final class FrontEndFeature implements Feature, BrokerCore {
         if (clientGate != null) {
             String unused = clientGate.check(client, NO_REQUEST);
         }
+        rights.control().authenticate(client, NO_REQUEST);
     }
 
     @Override
-    public @Nullable Credential credential(String accessKey) {
-        Supplier<Credentials> credentials = access.credentials();
-        Credentials.Entry entry = credentials == null ? null : credentials.get().find(accessKey);
-        return entry == null ? null : entry.credential();
+    public CompletableFuture<Command> forward(
+            VerifiedConnection client, String address, Request request, Duration timeout) {
+        rights.checkForwarded(client, request);
+        return forwarding.call(client, address, request, timeout);
+    }
+
+    @Override
+    public boolean mayPublish(VerifiedConnection client, String topic) {
+        return rights.control().guard().allows(client, Action.PUB, Resource.topic(topic));
+    }
+
+    @Override
+    public @Nullable Credential serverCredential() {
+        return peerCredential == null || !rights.control().isEnabled() ? null : peerCredential.get();
+    }
+
+    @Override
+    public List<Credential> credentials(String accessKey) {
+        return rights.control().secretsOf(accessKey);
     }
 
     @Override

@@ -82,10 +82,12 @@ public record AdministrationFeature(
                 operator(CleanUp.QUEUES, Action.UPDATE).onAnyReplica(),
                 operator(CleanUp.LOG, Action.UPDATE).onAnyReplica(),
                 operator(ConsumeMessageDirectly.SPEC, Action.SUB)
-                        .on(ConsumeMessageDirectly::consumerGroup, ConsumeMessageDirectly::topic)
+                        .onGroupAndNamedTopic(ConsumeMessageDirectly::consumerGroup, ConsumeMessageDirectly::topic)
+                        .onRecord(request -> Resource.offsetIn(request.msgId()))
                         .onAnyReplica(),
                 query(GetConsumerRunningInfo.SPEC).onGroup(GetConsumerRunningInfo::consumerGroup),
-                query(CollectConsumerStatus.SPEC).on(CollectConsumerStatus::group, CollectConsumerStatus::topic),
+                query(CollectConsumerStatus.SPEC)
+                        .onGroupAndNamedTopic(CollectConsumerStatus::group, CollectConsumerStatus::topic),
                 query(GetBrokerRuntimeInfo.SPEC));
         new StoreHandlers(storage.store(), topics, clients, deletions, storage.store()::deleteExpired)
                 .enter(table, admin);

@@ -45,6 +45,7 @@ import io.pharos.remoting.RequestTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** The requests about consumer offsets, the ends of queues and lag. */
 public final class ProgressFeature implements Feature {
@@ -87,10 +88,12 @@ public final class ProgressFeature implements Feature {
         Executor admin = broker.pool(Pool.ADMIN);
         RequestTable.Builder table = broker.requests(
                 client(QueryConsumerOffset.SPEC, Action.SUB)
+                        .or(Action.GET)
                         .on(QueryConsumerOffset::consumerGroup, QueryConsumerOffset::topic)
                         .onAnyReplica()
                         .withoutRateLimit(),
                 client(UpdateConsumerOffset.SPEC, Action.SUB)
+                        .or(Action.UPDATE)
                         .on(UpdateConsumerOffset::consumerGroup, UpdateConsumerOffset::topic)
                         .onAnyReplica(),
                 server(GetAllConsumerOffset.SPEC, Action.GET));
@@ -102,15 +105,15 @@ public final class ProgressFeature implements Feature {
         }
 
         broker.requests(
-                query(GetMaxOffset.SPEC).onTopic(GetMaxOffset::topic),
-                query(GetMinOffset.SPEC).onTopic(GetMinOffset::topic),
-                query(SearchOffsetByTimestamp.SPEC).onTopic(SearchOffsetByTimestamp::topic),
-                query(GetEarliestMsgStoretime.SPEC).onTopic(GetEarliestMsgStoretime::topic),
+                query(GetMaxOffset.SPEC).or(Action.SUB, Action.PUB).onTopic(GetMaxOffset::topic),
+                query(GetMinOffset.SPEC).or(Action.SUB, Action.PUB).onTopic(GetMinOffset::topic),
+                query(SearchOffsetByTimestamp.SPEC).or(Action.SUB, Action.PUB).onTopic(SearchOffsetByTimestamp::topic),
+                query(GetEarliestMsgStoretime.SPEC).or(Action.SUB, Action.PUB).onTopic(GetEarliestMsgStoretime::topic),
                 query(GetTopicStatsInfo.SPEC).onTopic(GetTopicStatsInfo::topic));
         new QueueHandlers(queues, clients.names(), reports).enter(table, lookups, admin);
 
         broker.requests(
-                query(GetConsumeStats.SPEC).on(GetConsumeStats::consumerGroup, GetConsumeStats::topic),
+                query(GetConsumeStats.SPEC).on(ProgressFeature::resources),
                 query(GetBrokerConsumeStats.SPEC),
                 query(QueryConsumeTimeSpan.SPEC).on(QueryConsumeTimeSpan::group, QueryConsumeTimeSpan::topic),
                 query(QueryCorrectionOffset.SPEC).on(QueryCorrectionOffset::compareGroup, QueryCorrectionOffset::topic),
@@ -128,5 +131,15 @@ public final class ProgressFeature implements Feature {
                     timer.schedule(RELEASED_AFTER, () -> clients.registry().rouse(group));
         });
         new GroupProgressHandlers(offsets, resetter, reports, clients.names(), config.identity()).enter(table, admin);
+    }
+
+    private static List<Resource> resources(GetConsumeStats request) {
+        Stream<String> topics = Stream.concat(
+                Stream.ofNullable(request.topic()),
+                Stream.ofNullable(request.topicList()).flatMap(list -> Stream.of(list.split(";", -1))));
+        return Stream.concat(
+                        Stream.of(Resource.group(request.consumerGroup())),
+                        topics.filter(topic -> !topic.isBlank()).map(Resource::topic))
+                .toList();
     }
 }

@@ -26,6 +26,7 @@ import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.pull.internal.feature.PullFeature;
 import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.send.Retrying;
@@ -82,6 +83,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     private final Threads threads;
     private final PopService service;
     private final RequestModes modes;
+    private final AccessGuard guard;
 
     /**
      * The threads that it runs on.
@@ -104,6 +106,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
             ClusterClient cluster,
             Threads threads) {
         config = context.config();
+        guard = context.guard();
         store = storage.store();
         this.topics = topics;
         this.groups = groups;
@@ -167,6 +170,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         RequestTable.Builder table = broker.requests(
                 client(PopMessage.SPEC, Action.SUB)
                         .on(PopMessage::group, PopMessage::topic)
+                        .waiting()
                         .relayed(),
                 client(AckMessage.SPEC, Action.SUB)
                         .on(AckMessage::group, AckMessage::topic)
@@ -179,6 +183,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                         .relayed(),
                 client(PopNotification.SPEC, Action.SUB)
                         .on(PopNotification::group, PopNotification::topic)
+                        .waiting()
                         .relayed(),
                 client(PollingInfo.SPEC, Action.GET)
                         .on(PollingInfo::group, PollingInfo::topic)
@@ -189,11 +194,13 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 client(QueryAssignment.SPEC, Action.SUB)
                         .on(QueryAssignment::group, QueryAssignment::topic)
                         .onAnyReplica(),
-                operator(SetRequestMode.SPEC, Action.UPDATE).on(SetRequestMode::group, SetRequestMode::topic),
+                operator(SetRequestMode.SPEC, Action.UPDATE)
+                        .on(SetRequestMode::group, SetRequestMode::topic)
+                        .topicsNeed(Action.SUB),
                 client(GetAllRequestModes.SPEC, Action.LIST)
                         .onAll(Resource.Kind.GROUP, Resource.Kind.TOPIC)
                         .onAnyReplica());
-        new PopHandlers(service, statistics).enter(table, threads.reading);
+        new PopHandlers(service, statistics, guard).enter(table, threads.reading);
         new AssignmentHandlers(
                         modes,
                         clients.names(),

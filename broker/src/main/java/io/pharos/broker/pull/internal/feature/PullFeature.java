@@ -88,6 +88,7 @@ public final class PullFeature implements Feature {
     private static RequestDescriptor<PullMessage> describe(RequestSpec<PullMessage> spec) {
         return client(spec, Action.SUB)
                 .on(PullMessage::consumerGroup, PullMessage::topic)
+                .waiting()
                 .onAnyReplica();
     }
 

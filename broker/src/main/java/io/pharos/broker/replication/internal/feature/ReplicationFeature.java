@@ -1,6 +1,6 @@
 package io.pharos.broker.replication.internal.feature;
 
-import static io.pharos.broker.request.internal.RequestDescriptor.server;
+import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
@@ -178,12 +178,12 @@ public final class ReplicationFeature implements Feature {
 
     private void enterRequests(Contributions broker) {
         RequestTable.Builder table = broker.requests(
-                server(OpenReplication.SPEC, Action.GET),
-                server(FetchLog.SPEC, Action.GET).withoutRateLimit(),
-                server(FetchSnapshot.SPEC, Action.GET),
-                server(FetchRecord.SPEC, Action.GET),
-                server(ReplicaProof.SPEC, Action.GET).withoutRateLimit(),
-                server(RelayRequest.SPEC, Action.UPDATE).withoutRateLimit());
+                replica(OpenReplication.SPEC, Action.GET),
+                replica(FetchLog.SPEC, Action.GET).withoutRateLimit(),
+                replica(FetchSnapshot.SPEC, Action.GET),
+                replica(FetchRecord.SPEC, Action.GET),
+                replica(ReplicaProof.SPEC, Action.GET).withoutRateLimit(),
+                replica(RelayRequest.SPEC, Action.UPDATE).withoutRateLimit());
         handlers.enter(table, mode::members);
         SlaveProofs proofs = new SlaveProofs(context, this::masterAddress);
         proofs.enter(table);

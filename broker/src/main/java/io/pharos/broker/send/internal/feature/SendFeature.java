@@ -85,7 +85,10 @@ public final class SendFeature implements Feature {
                 describe(SendMessage.BATCH),
                 describe(SendMessage.REPLY),
                 describe(SendMessage.REPLY_SHORT),
-                client(SendBack.SPEC, Action.SUB).onGroup(SendBack::group).relayed());
+                client(SendBack.SPEC, Action.SUB)
+                        .onGroup(SendBack::group)
+                        .onRecord(SendBack::physicalOffset)
+                        .relayed());
         new SendHandlers(sending, retrying).enter(table, broker.pool(Pool.CREATING), broker.pool(Pool.LOOKUPS), noise);
         new ReplyHandlers(sending, clients::connectionOf, clock).enter(table, broker.pool(Pool.CREATING));
         broker.onConfigure(next -> sending.configure(settings(next)));

@@ -38,6 +38,7 @@ import io.pharos.store.StoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -105,9 +106,13 @@ public final class StorageFeature implements Feature {
     public void contribute(Contributions broker) {
         RequestTable.Builder table = broker.requests(
                 client(QueryMessage.SPEC, Action.SUB)
+                        .or(Action.GET)
                         .onTopic(QueryMessage::topic)
                         .onAnyReplica(),
-                query(ViewMessageById.SPEC).onTopic(ViewMessageById::topic));
+                query(ViewMessageById.SPEC)
+                        .or(Action.SUB)
+                        .on(request -> List.of())
+                        .onRecord(ViewMessageById::offset));
         new MessageHandlers(store, () -> config.get().whole(BrokerKeys.MAX_MSGS_NUM_BATCH))
                 .enter(table, broker.pool(Pool.ADMIN));
         broker.stage(

@@ -15,6 +15,7 @@ import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.metrics.internal.TopicMetrics;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
@@ -104,7 +105,10 @@ public final class TimersFeature implements Feature {
                 client(RecallMessage.SPEC, Action.PUB)
                         .onTopic(RecallMessage::topic)
                         .relayed(),
-                operator(ListTimers.SPEC, Action.GET).onAnyReplica(),
+                operator(ListTimers.SPEC, Action.GET)
+                        .or(Action.SUB)
+                        .onAll(Resource.Kind.TOPIC)
+                        .onAnyReplica(),
                 operator(RemoveTimers.SPEC, Action.UPDATE));
         new TimerHandlers(timers, () -> (permission.announced() & Permission.WRITE) != 0)
                 .enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));

@@ -18,6 +18,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.metrics.internal.TopicMetrics;
 import io.pharos.broker.offset.Commit;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.schedule.internal.WorkLoop;
@@ -58,6 +59,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /** Half messages, their decisions and the checks of undecided ones. */
 public final class TransactionsFeature implements Feature {
@@ -72,6 +74,7 @@ public final class TransactionsFeature implements Feature {
     private final WaitingRoom levels;
     private final int maxOpen;
     private final LogLimiter noise;
+    private final AccessGuard guard;
     private final TopicMetrics metrics;
     private final Map<Decision, ObjLongConsumer<String>> decisions;
     private final ObjDoubleConsumer<String> durations;
@@ -131,8 +134,12 @@ public final class TransactionsFeature implements Feature {
                 new Parking(store, topics),
                 storage.state(),
                 new Transactions.Context(() -> settings, this::delayed, lookups, this::ended, context.clock()));
-        TransactionChecker checker =
-                TransactionHandlers.checker(config.get(BrokerKeys.BROKER_NAME), clients::nextProducer);
+        guard = context.guard();
+        // Anybody can join a producer group, and a check has the message.
+        TransactionChecker checker = TransactionHandlers.checker(
+                config.get(BrokerKeys.BROKER_NAME),
+                (group, topic) -> clients.nextProducer(
+                        group, producer -> guard.allows(producer, Action.PUB, Resource.topic(topic))));
         checks = new TransactionChecks(open, transactions, checker, storage.state(), topics, this::storeOffset, noise);
     }
 
@@ -165,12 +172,17 @@ public final class TransactionsFeature implements Feature {
         WorkLoop.Handle unused = storage.scheduler().add("transactions", checks);
         RequestTable.Builder table = broker.requests(
                 client(EndTransaction.SPEC, Action.PUB)
-                        .onTopic(EndTransaction::topic)
+                        .on(request -> Stream.ofNullable(request.topic())
+                                .filter(topic -> !topic.isBlank())
+                                .map(Resource::topic)
+                                .toList())
                         .relayed(),
                 query(ListTransactions.SPEC).onTopic(ListTransactions::topic),
-                operator(ResumeCheckHalfMessage.SPEC, Action.UPDATE).onAll(Resource.Kind.TOPIC),
+                operator(ResumeCheckHalfMessage.SPEC, Action.UPDATE)
+                        .on(request -> List.of())
+                        .onRecord(request -> Resource.offsetIn(request.messageId())),
                 operator(ResolveTransaction.SPEC, Action.UPDATE).onAll(Resource.Kind.TOPIC));
-        new TransactionHandlers(transactions, noise).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
+        new TransactionHandlers(transactions, guard, noise).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
         broker.onConfigure(next -> settings = settingsOf(next, maxOpen));
         broker.metrics(shown -> {
             metrics.register(shown);

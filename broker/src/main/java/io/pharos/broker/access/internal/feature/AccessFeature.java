@@ -1,0 +1,153 @@
+package io.pharos.broker.access.internal.feature;
+
+import io.pharos.broker.access.internal.AccessControl;
+import io.pharos.broker.access.internal.RequestChecks;
+import io.pharos.broker.access.internal.UserService;
+import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.Authorization;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Stage;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.CheckAccess;
+import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.GetAcl;
+import io.pharos.protocol.internal.access.ListAcls;
+import io.pharos.protocol.internal.access.ListDenials;
+import io.pharos.protocol.internal.access.ListUsers;
+import io.pharos.protocol.internal.access.PutAcl;
+import io.pharos.protocol.internal.access.RotateSecret;
+import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Gate;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
+import io.pharos.server.AccessSetup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Users and their rights: the replicated table, its requests, and the checks of all other requests. */
+public final class AccessFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessFeature.class);
+    private static final Duration REFRESH_PERIOD = Duration.ofSeconds(2);
+
+    private final FeatureContext context;
+    private final StorageFeature storage;
+    private final AccessControl access;
+    private final UserService users;
+    private final RequestChecks checks;
+    private final Map<Integer, RequestDescriptor<?>> descriptors = new ConcurrentHashMap<>();
+    private final AtomicBoolean storing = new AtomicBoolean();
+
+    /** {@code lookups} reads records from the disk. */
+    public AccessFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Groups groups,
+            AccessControl access,
+            AccessSetup setup,
+            Executor lookups) {
+        this.context = context;
+        this.storage = storage;
+        this.access = access;
+        access.knowGroupsBy(groups::contains);
+        users = new UserService(access, setup, storage.state(), context.memory(), context.clock());
+        checks = new RequestChecks(access, context.config().get(), storage.store(), lookups);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(users.component());
+        Stream<RequestDescriptor<?>> changes = Stream.<RequestSpec<?>>of(
+                        UserRequest.CREATE,
+                        UserRequest.UPDATE,
+                        UserRequest.DELETE,
+                        PutAcl.CREATE,
+                        PutAcl.UPDATE,
+                        DeleteAcl.SPEC,
+                        AddUser.SPEC,
+                        RotateSecret.SPEC)
+                .map(spec ->
+                        RequestDescriptor.operator(spec, Action.UPDATE).sentBy(Authorization.Audience.ADMINISTRATORS));
+        Stream<RequestDescriptor<?>> queries = Stream.<RequestSpec<?>>of(
+                        UserRequest.GET,
+                        UserRequest.LIST,
+                        GetAcl.SPEC,
+                        ListAcls.SPEC,
+                        ListUsers.SPEC,
+                        CheckAccess.SPEC,
+                        ListDenials.SPEC)
+                .map(RequestDescriptor::query);
+        users.enter(
+                broker.requests(Stream.concat(changes, queries).toArray(RequestDescriptor<?>[]::new)),
+                broker.pool(Pool.ADMIN));
+        broker.runtimeInfo(users::runtimeInfo);
+        broker.metrics(metrics -> users.show(metrics.server()));
+        broker.onRecover(users::requireKeyFile);
+        AccessKeys.remarks(context.config().get()).forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
+        if (access.isEnabled()) {
+            warnOfApacheUsers();
+            broker.authentication((descriptor, plane) -> {
+                descriptors.put(descriptor.spec().code(), descriptor);
+                return checks.gate(descriptor, plane);
+            });
+            broker.stage(Stage.AUTHORIZE, checks::step);
+            broker.onStart(() -> context.background().every(REFRESH_PERIOD, () -> refresh(broker.pool(Pool.ADMIN))));
+        }
+    }
+
+    private void warnOfApacheUsers() {
+        Path directory = context.config().get().configFolder().resolve("users");
+        if (Files.isDirectory(directory)) {
+            LOG.warn(
+                    "the users of Apache RocketMQ are not read from its store, copy them with 'pharos acl import' directory=[{}]",
+                    directory);
+        }
+    }
+
+    private void refresh(Executor admin) {
+        access.refresh();
+        if (storage.role().isMaster() && users.hasUnstoredUsers() && !storing.getAndSet(true)) {
+            try {
+                CompletableFuture<Void> unused = CompletableFuture.runAsync(users::storeConfigured, admin)
+                        .whenComplete((done, failure) -> storing.set(false));
+            } catch (RejectedExecutionException busy) {
+                storing.set(false);
+            }
+        }
+    }
+
+    public AccessControl control() {
+        return access;
+    }
+
+    /** Checks a gRPC client's request that another group is to serve. Only this broker knows all of the client's addresses. */
+    public void checkForwarded(VerifiedConnection client, Request request) {
+        RequestDescriptor<?> descriptor = descriptors.get(request.spec().code());
+        if (descriptor != null) {
+            Command command = Command.request(request.spec().code(), 0, ExtFields.EMPTY, Command.NO_BODY);
+            Gate gate = Objects.requireNonNull(checks.gate(descriptor, null));
+            checks.checkForwarded(descriptor, request, new Exchange(client, command, gate.check(client, command)));
+        }
+    }
+}
