@@ -25,6 +25,7 @@ enum ReplicaState {
     OFFSETS,
     SETTINGS,
     QUOTAS,
+    USERS,
     QUEUES,
     DELAYS,
     TIMERS,
@@ -36,6 +37,7 @@ enum ReplicaState {
             case TOPICS -> broker.topics();
             case GROUPS -> broker.groups();
             case OFFSETS -> broker.offsets().entries();
+            case USERS -> UserLoad.read(broker);
             case QUOTAS -> QuotaLoad.read(broker);
             case SETTINGS -> settings(broker);
             case QUEUES ->

@@ -23,7 +23,8 @@ final class Traffic implements AutoCloseable {
             GrpcLoad::new,
             OffsetLoad::new,
             MetadataLoad::new,
-            QuotaLoad::new);
+            QuotaLoad::new,
+            UserLoad::new);
 
     private static final String BALLAST = "ballast";
     private static final int BALLAST_BYTES = 100_000;
