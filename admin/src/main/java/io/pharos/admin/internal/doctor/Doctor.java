@@ -74,10 +74,17 @@ public final class Doctor {
         Partial<Map<BrokerClient, List<Finding>>> examined =
                 client.gather(brokers, broker -> examineBroker(broker, views.value(), fences.value()));
         examined.value().values().forEach(findings::addAll);
+        Partial<List<Finding>> access = AccessChecks.examine(
+                client,
+                examined.value().keySet().stream()
+                        .filter(broker -> broker.ref().master() != null)
+                        .toList());
+        findings.addAll(access.value());
         findings.addAll(ReplicationChecks.examine(
                 ReplicaGroups.read(client, views.value().values(), Set.of())));
         examined.plus(fences.failures())
                 .plus(contents.failures())
+                .plus(access.failures())
                 .failures()
                 .forEach(failure -> findings.add(new Finding(
                         Check.NOT_CHECKED,

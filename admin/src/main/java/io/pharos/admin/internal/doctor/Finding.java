@@ -17,6 +17,7 @@ public record Finding(Check check, String subject, String problem, String remedy
         SYNC_STATE_SET,
         CONTROLLER,
         QUOTAS_DIFFER,
+        ACCESS,
         NOT_CHECKED
     }
 }

@@ -31,16 +31,9 @@ final class OpenControllers {
     }
 
     static Optional<Finding> check(KeyValues config) {
-        String allowed = value(config, "brokerAllow");
-        String bind = value(config, "bindAddress");
         // Apache RocketMQ's name server has no such key.
-        boolean open = config.isTrue("enableControllerInNamesrv")
-                && config.has("brokerAllow")
-                && (allowed.isEmpty()
-                        || Stream.of(allowed.split(";", -1)).map(String::strip).anyMatch(EVERYONE::contains))
-                && !config.isTrue("brokerSigned")
-                && value(config, "brokerCertificates").isEmpty()
-                && !(bind.startsWith("127.") || bind.equals("localhost") || bind.equals("::1"));
+        boolean open =
+                config.isTrue("enableControllerInNamesrv") && config.has("brokerAllow") && admitsEveryBroker(config);
         return open
                 ? Optional.of(
                         new Finding(
@@ -49,6 +42,18 @@ final class OpenControllers {
                                 "any host that reaches its controller can become a replica and receive all messages",
                                 "list the brokers and controllers in brokerAllow of each name server, and restart them in turn"))
                 : Optional.empty();
+    }
+
+    /** Whether any host that reaches a name server may register there. */
+    static boolean admitsEveryBroker(KeyValues config) {
+        String allowed = value(config, "brokerAllow");
+        String bind = value(config, "bindAddress");
+        return (allowed.isEmpty()
+                        || Stream.of(allowed.split(";", -1)).map(String::strip).anyMatch(EVERYONE::contains))
+                && !config.isTrue("brokerSigned")
+                && !config.isTrue("authenticationEnabled")
+                && value(config, "brokerCertificates").isEmpty()
+                && !(bind.startsWith("127.") || bind.equals("localhost") || bind.equals("::1"));
     }
 
     private static String value(KeyValues config, String key) {

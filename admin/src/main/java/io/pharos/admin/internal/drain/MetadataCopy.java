@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.drain;
 
+import io.pharos.admin.internal.access.AccessAdmin;
+import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.OffsetTable;
@@ -14,6 +16,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Prepares a broker to replace another. Topics, groups and offsets that the target already has stay as they are. */
 public final class MetadataCopy {
@@ -36,7 +40,13 @@ public final class MetadataCopy {
     private final List<Outcome> failures = new ArrayList<>();
 
     /** The topics and groups that were created, and the topics that the target has with other settings. */
-    public record Copied(List<String> topics, List<String> groups, List<String> differingTopics, List<String> quotas) {}
+    public record Copied(
+            List<String> topics,
+            List<String> groups,
+            List<String> differingTopics,
+            List<String> quotas,
+            List<String> users,
+            List<String> differingUsers) {}
 
     private MetadataCopy(BrokerClient source, BrokerClient target) {
         this.source = source;
@@ -52,7 +62,10 @@ public final class MetadataCopy {
     }
 
     private Partial<Copied> run(boolean dryRun) {
-        // Quotas must be in place before clients find the topics.
+        // Users and quotas must be in place before clients find the topics.
+        Map<BrokerUsers.Added, List<String>> users = copyUsers(dryRun);
+        List<String> createdUsers = users.getOrDefault(BrokerUsers.Added.CREATED, List.of());
+        List<String> differingUsers = users.getOrDefault(BrokerUsers.Added.DIFFERENT, List.of());
         Partial<List<String>> quotas = QuotaAdmin.copy(source, target, dryRun);
         failures.addAll(quotas.failures());
         GroupTable groupTable = source.groupTable();
@@ -73,7 +86,13 @@ public final class MetadataCopy {
         topics.keySet().removeAll(existing.keySet());
         if (dryRun) {
             return new Partial<>(
-                    new Copied(List.copyOf(topics.keySet()), List.copyOf(groups.keySet()), differing, quotas.value()),
+                    new Copied(
+                            List.copyOf(topics.keySet()),
+                            List.copyOf(groups.keySet()),
+                            differing,
+                            quotas.value(),
+                            createdUsers,
+                            differingUsers),
                     failures);
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
@@ -84,7 +103,27 @@ public final class MetadataCopy {
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
         copySubscriptionState(groupTable);
         List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
-        return new Partial<>(new Copied(createdTopics, createdGroups, differing, quotas.value()), failures);
+        return new Partial<>(
+                new Copied(createdTopics, createdGroups, differing, quotas.value(), createdUsers, differingUsers),
+                failures);
+    }
+
+    /** Throws on a failure, because clients that the target does not know must not be routed to it. */
+    private Map<BrokerUsers.Added, List<String>> copyUsers(boolean dryRun) {
+        List<UserDetails> users = BrokerUsers.of(source).export();
+        if (users.isEmpty() || !dryRun) {
+            return AccessAdmin.addAll(BrokerUsers.of(target), users);
+        }
+        Set<String> existing = BrokerUsers.of(target).list().stream()
+                .filter(BrokerUsers::isUser)
+                .map(UserDetails::name)
+                .collect(Collectors.toSet());
+        return Map.of(
+                BrokerUsers.Added.CREATED,
+                users.stream()
+                        .map(UserDetails::name)
+                        .filter(name -> !existing.contains(name))
+                        .toList());
     }
 
     private <T> List<String> createAll(Map<String, T> configs, Consumer<List<T>> createBatch, Consumer<T> createOne) {

@@ -33,6 +33,13 @@ public final class CopyMetadataCommand extends ClientCommand {
                             String action = dryRun ? " to create on " : " created on ";
                             output().line("Topics" + action + to + ": " + names(copied.topics()));
                             output().line("Groups" + action + to + ": " + names(copied.groups()));
+                            if (!copied.users().isEmpty()) {
+                                output().line("Users" + action + to + ": " + names(copied.users()));
+                            }
+                            if (!copied.differingUsers().isEmpty()) {
+                                output().line("Users that keep their own secrets and rights there: "
+                                        + names(copied.differingUsers()));
+                            }
                             if (!copied.quotas().isEmpty()) {
                                 output().line("Quotas" + action + to + ": " + names(copied.quotas()));
                             }

@@ -1,0 +1,324 @@
+package io.pharos.admin.internal.access;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.access.Acl;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.internal.access.CheckAccess;
+import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.ListDenials;
+import io.pharos.protocol.internal.access.PutAcl;
+import io.pharos.protocol.internal.access.RotateSecret;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.access.UserRequest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Manages users and their entries on all broker groups of a scope. No result has a secret. */
+public final class AccessAdmin {
+    private static final int SECRET_BYTES = 24;
+    private static final int MAX_NAMES = 10;
+
+    private final AdminClient client;
+    private final Discovery discovery;
+
+    /**
+     * A user as some groups have it. A user on which groups differ has several of these.
+     *
+     * @param source {@code stored}, or the setting that brings it
+     * @param previousSecretUntil the end of a rotation's overlap; null if there is none
+     */
+    public record User(
+            String name,
+            boolean superUser,
+            boolean enabled,
+            String source,
+            @Nullable Instant previousSecretUntil,
+            List<Entry> entries,
+            List<String> brokers) {}
+
+    /** An {@link AclEntry} in words. */
+    public record Entry(String policy, String resource, List<String> actions, List<String> sourceIps, String decision) {
+        static Entry of(AclEntry entry) {
+            return new Entry(
+                    entry.policy().toString(),
+                    entry.resource().toString(),
+                    entry.actions().stream().map(AclAction::toString).toList(),
+                    entry.sourceIps(),
+                    entry.decision());
+        }
+    }
+
+    /** The decision of one group. */
+    public record Decision(String broker, boolean allowed, String reason) {}
+
+    /** Requests that were denied alike, on all replicas together. {@code served} is true for report-only mode. */
+    public record Denial(
+            String user,
+            String host,
+            String actions,
+            String resource,
+            String reason,
+            boolean served,
+            long count,
+            Instant last) {}
+
+    public AccessAdmin(AdminClient client) {
+        this.client = client;
+        discovery = new Discovery(client);
+    }
+
+    /** A random secret of 32 characters. */
+    public static String newSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    /** By name. */
+    public Partial<List<User>> users(Scope scope) {
+        return discovery.query(scope, broker -> BrokerUsers.of(broker).list()).map(byBroker -> {
+            Map<List<Object>, User> merged = new LinkedHashMap<>();
+            byBroker.forEach((broker, users) -> users.forEach(details -> {
+                User user = view(details, List.of(broker.name()));
+                merged.merge(
+                        List.of(user.name, user.superUser, user.enabled, user.source, Set.copyOf(user.entries)),
+                        user,
+                        (first, next) -> view(
+                                details,
+                                Stream.concat(first.brokers.stream(), next.brokers.stream())
+                                        .toList()));
+            }));
+            return merged.values().stream()
+                    .sorted(Comparator.comparing(User::name))
+                    .toList();
+        });
+    }
+
+    private static User view(UserDetails details, List<String> brokers) {
+        long until = details.previousSecretUntil();
+        return new User(
+                details.name(),
+                details.user().isSuper(),
+                details.user().isEnabled(),
+                details.source(),
+                until == 0 ? null : Instant.ofEpochMilli(until),
+                details.entries().stream().map(Entry::of).toList(),
+                brokers);
+    }
+
+    /** Succeeds too where the user exists with this secret, so that it can be repeated after a partial failure. */
+    public List<Outcome> create(Scope scope, String name, String secret, boolean superUser) {
+        UserDetails user = new UserDetails(new UserInfo(name, secret, superUser, true), List.of());
+        return change(scope, broker -> switch (BrokerUsers.of(broker).add(user)) {
+            case CREATED -> "created";
+            case UNCHANGED -> "exists already";
+            case DIFFERENT ->
+                throw AdminException.rejected("user " + name + " exists with another secret or with rights; see"
+                        + " 'pharos user rotate' and 'pharos user update'");
+        });
+    }
+
+    /** A null argument leaves that setting as it is. */
+    public List<Outcome> update(Scope scope, String name, @Nullable Boolean superUser, @Nullable Boolean enabled) {
+        return call(
+                scope,
+                UserRequest.of(UserRequest.Kind.UPDATE, new UserInfo(name, null, superUser, enabled)),
+                "updated");
+    }
+
+    /** The previous secret stays valid for the overlap. */
+    public List<Outcome> rotate(Scope scope, String name, String secret, Duration overlap) {
+        return call(scope, new RotateSecret(name, secret, overlap.toMillis()), "secret set");
+    }
+
+    public List<Outcome> delete(Scope scope, String name) {
+        Partial<Map<BrokerClient, Boolean>> found = discovery.query(
+                scope,
+                broker -> broker.call(UserRequest.of(UserRequest.Kind.GET, name))
+                        .body()
+                        .hasRemaining());
+        if (!found.value().containsValue(true)) {
+            found.requireComplete();
+            throw AdminException.notFound(
+                    "user", name, List.of(), "see 'pharos user list'; accounts in files are removed there");
+        }
+        return discovery.change(found, (broker, exists) -> {
+            broker.call(UserRequest.of(UserRequest.Kind.DELETE, name));
+            return exists ? "deleted" : "does not exist";
+        });
+    }
+
+    /** An entry adds its actions to an existing one with the same decision and addresses, and replaces any other. */
+    public List<Outcome> put(Scope scope, String user, List<AclEntry> entries) {
+        return change(scope, broker -> {
+            List<AclEntry> existing = BrokerUsers.of(broker).entries(user);
+            List<AclEntry> merged = new ArrayList<>();
+            List<String> details = new ArrayList<>();
+            for (AclEntry entry : entries) {
+                AclEntry old = find(existing, entry.policy(), entry.resource());
+                boolean adds = old != null
+                        && old.allow() == entry.allow()
+                        && Set.copyOf(old.sourceIps()).equals(Set.copyOf(entry.sourceIps()));
+                AclEntry next = old != null && adds ? union(old, entry) : entry;
+                merged.add(next);
+                details.add(next + (old == null || adds ? "" : ", instead of " + old));
+            }
+            broker.call(new PutAcl(false, new Acl(user, merged)));
+            return String.join("; ", details);
+        });
+    }
+
+    private static AclEntry union(AclEntry old, AclEntry added) {
+        Set<AclAction> actions = new HashSet<>(old.actions());
+        actions.addAll(added.actions());
+        return new AclEntry(old.policy(), old.resource(), actions, old.sourceIps(), old.allow());
+    }
+
+    private static @Nullable AclEntry find(List<AclEntry> entries, AclEntry.Policy policy, AclResource resource) {
+        return entries.stream()
+                .filter(entry -> entry.policy() == policy && entry.resource().equals(resource))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Removes a user's entry for a resource. Throws if no group has it, because a wider entry would go on allowing. */
+    public List<Outcome> revoke(Scope scope, String user, AclEntry.Policy policy, AclResource resource) {
+        Partial<Map<BrokerClient, Optional<AclEntry>>> found = discovery.query(
+                scope, broker -> Optional.ofNullable(find(BrokerUsers.of(broker).entries(user), policy, resource)));
+        if (found.value().values().stream().allMatch(Optional::isEmpty)) {
+            found.requireComplete();
+            throw new AdminException(
+                    AdminException.Kind.NOT_FOUND,
+                    user + " has no " + policy.toString().toLowerCase(Locale.ROOT) + " entry for " + resource
+                            + "; see 'pharos acl list', or restrict a wider entry with 'pharos acl deny'");
+        }
+        return discovery.change(found, (broker, entry) -> {
+            broker.call(new DeleteAcl(user, policy, resource));
+            return entry.map(removed -> "removed " + removed).orElse("had no such entry");
+        });
+    }
+
+    public Partial<List<Decision>> check(Scope scope, CheckAccess question) {
+        return discovery
+                .query(
+                        scope,
+                        broker -> AdminClient.decode(
+                                broker.name(), broker.call(question).ext(), CheckAccess.Answer::from))
+                .map(answers -> answers.entrySet().stream()
+                        .map(answer -> new Decision(
+                                answer.getKey().name(),
+                                answer.getValue().allowed(),
+                                answer.getValue().reason()))
+                        .toList());
+    }
+
+    /** The most recent first. Slaves are asked too, because they serve consumers and relay sends. */
+    public Partial<List<Denial>> denials(Scope scope) {
+        Partial<Map<BrokerClient, BrokerRef>> groups = discovery.query(scope, BrokerClient::ref);
+        List<String> replicas = groups.value().values().stream()
+                .flatMap(group -> Stream.concat(Stream.ofNullable(group.master()), group.slaves().stream()))
+                .toList();
+        return client.gather(replicas, address -> client.read(address, new ListDenials(), ListDenials::decode))
+                .plus(groups.failures())
+                .map(byReplica -> {
+                    Map<List<Object>, Denial> merged = new HashMap<>();
+                    byReplica.values().stream()
+                            .flatMap(List::stream)
+                            .forEach(each -> merged.merge(
+                                    List.of(each.user(), each.host(), each.actions(), each.resource(), each.served()),
+                                    new Denial(
+                                            each.user(),
+                                            each.host(),
+                                            each.actions(),
+                                            each.resource(),
+                                            each.reason(),
+                                            each.served(),
+                                            each.count(),
+                                            Instant.ofEpochMilli(each.lastMillis())),
+                                    AccessAdmin::sum));
+                    return merged.values().stream()
+                            .sorted(Comparator.comparing(Denial::last).reversed())
+                            .toList();
+                });
+    }
+
+    private static Denial sum(Denial one, Denial other) {
+        Denial last = one.last.isAfter(other.last) ? one : other;
+        return new Denial(
+                last.user,
+                last.host,
+                last.actions,
+                last.resource,
+                last.reason,
+                last.served,
+                one.count + other.count,
+                last.last);
+    }
+
+    /** Creates the users that a group lacks. It fails for users that exist otherwise, and leaves those as they are. */
+    public List<Outcome> addAll(Scope scope, List<UserDetails> users) {
+        return change(scope, broker -> {
+            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users);
+            String done =
+                    results.getOrDefault(BrokerUsers.Added.CREATED, List.of()).size() + " created, "
+                            + results.getOrDefault(BrokerUsers.Added.UNCHANGED, List.of())
+                                    .size() + " unchanged";
+            List<String> different = results.get(BrokerUsers.Added.DIFFERENT);
+            if (different != null) {
+                throw AdminException.rejected(
+                        done + "; these keep their own secrets and rights, delete them to import them: "
+                                + Examples.of(different, MAX_NAMES));
+            }
+            return done;
+        });
+    }
+
+    /** The names of the users by outcome. */
+    public static Map<BrokerUsers.Added, List<String>> addAll(BrokerUsers target, List<UserDetails> users) {
+        Map<BrokerUsers.Added, List<String>> results = new EnumMap<>(BrokerUsers.Added.class);
+        users.forEach(user -> results.computeIfAbsent(target.add(user), first -> new ArrayList<>())
+                .add(user.name()));
+        return results;
+    }
+
+    private List<Outcome> call(Scope scope, Request request, String done) {
+        return change(scope, broker -> {
+            broker.call(request);
+            return done;
+        });
+    }
+
+    private List<Outcome> change(Scope scope, Function<BrokerClient, String> change) {
+        Partial<Map<BrokerClient, String>> groups = discovery.query(scope, BrokerClient::name);
+        scope.requireOneCluster(groups);
+        return discovery.change(groups, (broker, name) -> change.apply(broker));
+    }
+}

@@ -1,0 +1,133 @@
+package io.pharos.admin.internal.access;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.Acl;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.GetAcl;
+import io.pharos.protocol.internal.access.ListAcls;
+import io.pharos.protocol.internal.access.ListUsers;
+import io.pharos.protocol.internal.access.PutAcl;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.access.UserRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The users of one broker. Works on Pharos, and on Apache RocketMQ with ACL 2.0. */
+public record BrokerUsers(AdminClient client, String address) {
+    /** What {@link #add} found. */
+    public enum Added {
+        CREATED,
+        UNCHANGED,
+        /** The user exists with another secret or other rights, and keeps them. */
+        DIFFERENT
+    }
+
+    public static BrokerUsers of(BrokerClient broker) {
+        return new BrokerUsers(broker.client(), broker.ref().address());
+    }
+
+    /** All who can sign, without secrets. Empty on a broker that has no users. */
+    public List<UserDetails> list() {
+        return read(false).stream()
+                .map(details -> {
+                    UserInfo user = details.user();
+                    return new UserDetails(
+                            new UserInfo(user.name(), null, user.isSuper(), user.isEnabled()),
+                            details.entries(),
+                            details.source(),
+                            details.previousSecretUntil(),
+                            details.secretCheck(),
+                            null);
+                })
+                .toList();
+    }
+
+    /** The users that another broker can be given. A Pharos broker encrypts their secrets. */
+    public List<UserDetails> export() {
+        boolean any = read(false).stream().anyMatch(BrokerUsers::isUser);
+        return any ? read(true).stream().filter(BrokerUsers::isUser).toList() : List.of();
+    }
+
+    /** False for an account of a file, which each broker has for itself. */
+    public static boolean isUser(UserDetails details) {
+        return !Set.of("credentials", "aclEnable").contains(details.source());
+    }
+
+    private List<UserDetails> read(boolean sealed) {
+        List<UserDetails> all = new ArrayList<>();
+        while (true) {
+            String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+            Optional<List<UserDetails>> page = client.find(
+                    address,
+                    new ListUsers(after, sealed),
+                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                    UserDetails::decodeAll);
+            if (page.isEmpty()) {
+                return readApache();
+            }
+            if (!all.addAll(page.get())) {
+                return all;
+            }
+        }
+    }
+
+    private List<UserDetails> readApache() {
+        Command users = client.call(
+                address,
+                UserRequest.of(UserRequest.Kind.LIST, ""),
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                ResponseCode.SYSTEM_ERROR);
+        // Without a metadata provider, Apache RocketMQ responds with an error.
+        if (users.code() != ResponseCode.SUCCESS) {
+            return List.of();
+        }
+        Map<String, List<AclEntry>> entries = client.read(address, new ListAcls("", ""), Acl::decodeAll).stream()
+                .collect(Collectors.toMap(Acl::user, Acl::entries, (first, second) -> first));
+        return AdminClient.decode(address, users.body(), UserInfo::decodeAll).stream()
+                .sorted(Comparator.comparing(UserInfo::name))
+                .map(user -> new UserDetails(user, entries.getOrDefault(user.name(), List.of())))
+                .toList();
+    }
+
+    /** Creates a user with its entries. A user that exists stays as it is. */
+    public Added add(UserDetails details) {
+        Command response = client.call(address, new AddUser(details), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        if (response.code() == ResponseCode.SUCCESS) {
+            String exists = response.ext().get(AddUser.EXISTS);
+            return exists == null ? Added.CREATED : exists.equals("same") ? Added.UNCHANGED : Added.DIFFERENT;
+        }
+        if (details.user().password() == null) {
+            throw AdminException.rejected(address + " cannot decrypt the secrets of a Pharos broker; create user "
+                    + details.name() + " there with 'pharos user create --secret-file'");
+        }
+        if (client.call(address, UserRequest.of(UserRequest.Kind.GET, details.name()))
+                .body()
+                .hasRemaining()) {
+            return Added.DIFFERENT;
+        }
+        client.call(address, UserRequest.of(UserRequest.Kind.CREATE, details.user()));
+        if (!details.entries().isEmpty()) {
+            client.call(address, new PutAcl(false, new Acl(details.name(), details.entries())));
+        }
+        return Added.CREATED;
+    }
+
+    /** Throws if the user does not exist. */
+    public List<AclEntry> entries(String user) {
+        return client.read(
+                address,
+                new GetAcl(user),
+                body -> body.hasRemaining() ? Acl.decode(body).entries() : List.of());
+    }
+}

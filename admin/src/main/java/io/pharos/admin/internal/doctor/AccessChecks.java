@@ -1,0 +1,152 @@
+package io.pharos.admin.internal.doctor;
+
+import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.route.KvTable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds broker groups of one cluster that decide differently, and access control that protects less than it seems to. */
+final class AccessChecks {
+    private static final String MODE = "pharosAccessMode";
+    private static final int MAX_EXAMPLES = 5;
+
+    private AccessChecks() {}
+
+    /** {@code brokers} are the groups that have a master which responds. */
+    static Partial<List<Finding>> examine(AdminClient client, Collection<BrokerClient> brokers) {
+        List<Finding> findings = new ArrayList<>();
+        Map<String, String> modes = new TreeMap<>();
+        List<String> replicas = brokers.stream()
+                .flatMap(broker -> Stream.concat(Stream.of(broker.ref().address()), broker.ref().slaves().stream()))
+                .toList();
+        // Other checks report a replica that does not respond.
+        client.gather(
+                        replicas,
+                        address -> client.read(address, new GetBrokerRuntimeInfo(), KvTable::decode)
+                                .table())
+                .value()
+                .forEach((address, info) -> {
+                    Optional.ofNullable(info.get(MODE)).ifPresent(mode -> modes.put(address, mode));
+                    if (!info.getOrDefault("pharosUnreadableSecrets", "0").equals("0")) {
+                        findings.add(
+                                finding(
+                                        address,
+                                        "cannot decrypt the secrets of " + info.get("pharosUnreadableSecrets")
+                                                + " users, who cannot sign in there",
+                                        "give it the userKeyFile of its group and restart it; if the key is lost, run 'pharos user rotate' for each user"));
+                    }
+                });
+        if (modes.values().stream().allMatch("off"::equals)) {
+            return new Partial<>(findings, List.of());
+        }
+        findings.addAll(modes(modes));
+        findings.addAll(openNameServers(client));
+        Partial<Map<BrokerClient, List<UserDetails>>> users =
+                client.gather(brokers, broker -> BrokerUsers.of(broker).list());
+        users.value().keySet().stream()
+                .collect(Collectors.groupingBy(broker -> broker.ref().cluster(), TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(cluster -> cluster.stream()
+                        .skip(1)
+                        .forEach(other ->
+                                compare(cluster.get(0), other, users.value()).ifPresent(findings::add)));
+        return new Partial<>(findings, users.failures());
+    }
+
+    private static List<Finding> modes(Map<String, String> modes) {
+        List<Finding> findings = new ArrayList<>();
+        modes.forEach((address, mode) -> {
+            if (mode.equals("report-only")) {
+                findings.add(finding(
+                        address,
+                        "serves the requests that access control would deny",
+                        "once 'pharos acl denials' shows nothing new, run 'pharos config set accessReportOnly=false'"));
+            } else if (!mode.equals("enforced") && (modes.containsValue("enforced") || mode.equals("off"))) {
+                findings.add(finding(
+                        address,
+                        "checks less than other brokers: its access control is " + mode,
+                        "give all brokers the same authenticationEnabled and authorizationEnabled"));
+            }
+        });
+        return findings;
+    }
+
+    private static List<Finding> openNameServers(AdminClient client) {
+        return new ConfigAdmin(client)
+                .ofNameServers(List.of()).value().stream()
+                        .filter(config -> config.has("brokerAllow") && OpenControllers.admitsEveryBroker(config))
+                        .map(
+                                config -> finding(
+                                        config.server(),
+                                        "any host can register as a broker there, and so receive the clients' messages",
+                                        "set authenticationEnabled=true and the servers' innerClientAuthenticationCredentials on each name server"))
+                        .toList();
+    }
+
+    private static Optional<Finding> compare(
+            BrokerClient first, BrokerClient other, Map<BrokerClient, List<UserDetails>> users) {
+        Map<String, UserDetails> expected = byName(Objects.requireNonNull(users.get(first)));
+        Map<String, UserDetails> actual = byName(Objects.requireNonNull(users.get(other)));
+        List<String> differences = Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+                .distinct()
+                .sorted()
+                .flatMap(name -> {
+                    UserDetails one = expected.get(name);
+                    UserDetails two = actual.get(name);
+                    String difference = one == null || two == null
+                            ? "only on " + (one == null ? other : first).name()
+                            : difference(one, two);
+                    return Stream.ofNullable(difference).map(what -> name + " (" + what + ")");
+                })
+                .toList();
+        return differences.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        finding(
+                                other.name(),
+                                "its users differ from those of " + first.name() + ": "
+                                        + Examples.of(differences, MAX_EXAMPLES),
+                                "copy missing users with 'pharos broker copy-metadata FROM TO'; for the others, repeat the last 'pharos user' or 'pharos acl' command"));
+    }
+
+    private static Map<String, UserDetails> byName(List<UserDetails> users) {
+        return users.stream()
+                .filter(user -> !user.source().equals("credentials"))
+                .collect(Collectors.toMap(UserDetails::name, user -> user, (first, second) -> first));
+    }
+
+    private static @Nullable String difference(UserDetails one, UserDetails other) {
+        if (!one.user().equals(other.user())) {
+            return "type or status";
+        }
+        if (!Set.copyOf(one.entries()).equals(Set.copyOf(other.entries()))) {
+            return "rights";
+        }
+        String check = one.secretCheck();
+        String otherCheck = other.secretCheck();
+        boolean sameKey = check != null
+                && otherCheck != null
+                && otherCheck.startsWith(check.substring(0, check.lastIndexOf(':') + 1));
+        return sameKey && !Objects.equals(check, otherCheck) ? "secret" : null;
+    }
+
+    private static Finding finding(String subject, String problem, String remedy) {
+        return new Finding(Finding.Check.ACCESS, subject, problem, remedy);
+    }
+}
