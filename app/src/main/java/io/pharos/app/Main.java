@@ -1,5 +1,7 @@
 package io.pharos.app;
 
+import io.pharos.app.internal.access.AclCommand;
+import io.pharos.app.internal.access.UserCommand;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.cli.Times;
@@ -115,6 +117,8 @@ public final class Main {
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
         commands.put("quota", QuotaCommand::new);
+        commands.put("user", UserCommand::new);
+        commands.put("acl", AclCommand::new);
         commands.put("cluster", ClusterCommand::new);
         commands.put("replica", ReplicaCommand::new);
         commands.put("doctor", DoctorCommand::new);
