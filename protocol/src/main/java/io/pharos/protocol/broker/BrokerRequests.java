@@ -1,5 +1,6 @@
 package io.pharos.protocol.broker;
 
+import io.pharos.protocol.extension.FindWaitingMessages;
 import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.extension.GrpcCall;
@@ -8,6 +9,7 @@ import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.extension.TraceMessage;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.CheckAccess;
@@ -122,6 +124,8 @@ public final class BrokerRequests {
             SetQuota.SPEC,
             DeleteQuota.SPEC,
             ListQuotas.SPEC,
+            TraceMessage.SPEC,
+            FindWaitingMessages.SPEC,
             GetGrpcEndpoint.SPEC,
             GrpcCall.ROUTE,
             GrpcCall.PRODUCER,

@@ -1,0 +1,39 @@
+package io.pharos.protocol.extension;
+
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+
+/**
+ * FIND_WAITING_MESSAGES (31132): the delayed, timed and half messages of a topic that have an id or key and still wait. An extension.
+ *
+ * <p>Response: 0 with their records.
+ *
+ * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
+ */
+public record FindWaitingMessages(String topic, String key, boolean isId) implements Request {
+    /** Wire identity. */
+    public static final RequestSpec<FindWaitingMessages> SPEC =
+            new RequestSpec<>(31_132, "FIND_WAITING_MESSAGES", FindWaitingMessages::decode);
+
+    private static FindWaitingMessages decode(Command command) {
+        FieldReader fields = new FieldReader("FIND_WAITING_MESSAGES", command.ext());
+        return new FindWaitingMessages(fields.text("topic"), fields.text("key"), fields.flag("isId"));
+    }
+
+    @Override
+    public RequestSpec<FindWaitingMessages> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put("topic", topic)
+                .put("key", key)
+                .put("isId", isId)
+                .build();
+    }
+}

@@ -1,0 +1,106 @@
+package io.pharos.protocol.extension;
+
+import io.pharos.protocol.json.Json;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * One step in the life of a message, or its present state for a consumer group.
+ *
+ * @param messageId empty for a remark on the whole trace
+ * @param millis since 1970; -1 for a present state, and if the time is unknown
+ * @param group empty unless it concerns a consumer group
+ * @param detail for people. It may contain text of clients
+ */
+public record TraceEvent(String messageId, Kind kind, long millis, String group, String detail) {
+    public static final long NOW = -1;
+
+    private static final String WHAT = "trace events";
+
+    /** What happened. A reader treats a name that it does not know as {@link #UNKNOWN}. */
+    public enum Kind {
+        SENT,
+        /** In its queue. */
+        STORED,
+        /** Stored as a delayed, timed or half message, or still waiting as one. */
+        WAITING,
+        COMMITTED,
+        ROLLED_BACK,
+        /** No producer decided its transaction in time. */
+        DISCARDED,
+        /** Recalled, or moved by a drain. */
+        REMOVED,
+        PENDING,
+        FILTERED_OUT,
+        HELD,
+        CONSUMED,
+        /** The group's offset is after it, and the group's filter is unknown. */
+        PASSED,
+        RETRIED,
+        DEAD,
+        /** A client's trace record. */
+        REPORTED,
+        /** A trace record that cannot be read. */
+        MALFORMED,
+        UNKNOWN;
+
+        /** Its name on the wire and in output. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        static Kind parse(String text) {
+            return Stream.of(values())
+                    .filter(kind -> kind.text().equals(text))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+        }
+    }
+
+    /** Encodes a JSON array. */
+    public static byte[] encode(List<TraceEvent> events) {
+        return Json.write(json -> {
+            json.writeStartArray();
+            for (TraceEvent event : events) {
+                json.writeStartObject();
+                json.writeStringField("messageId", event.messageId);
+                json.writeStringField("kind", event.kind.text());
+                json.writeNumberField("timestamp", event.millis);
+                json.writeStringField("group", event.group);
+                json.writeStringField("detail", event.detail);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    /**
+     * Decodes a JSON array.
+     *
+     * @throws RequestFailed if it is malformed
+     */
+    public static List<TraceEvent> decode(ByteBuffer body) {
+        return Json.read(WHAT, body, json -> {
+            List<TraceEvent> events = new ArrayList<>();
+            Json.list(WHAT, json, element -> {
+                Map<String, String> members = new HashMap<>();
+                Json.object(WHAT, element, (name, value) -> {
+                    members.put(name, value.getValueAsString(""));
+                    value.skipChildren();
+                });
+                events.add(new TraceEvent(
+                        members.getOrDefault("messageId", ""),
+                        Kind.parse(members.getOrDefault("kind", "")),
+                        Json.parse(WHAT, members.getOrDefault("timestamp", "")),
+                        members.getOrDefault("group", ""),
+                        members.getOrDefault("detail", "")));
+            });
+            return events;
+        });
+    }
+}
