@@ -43,6 +43,9 @@ import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.timer.internal.feature.TimersFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.broker.frontend.internal.TraceWriter;
+import io.pharos.broker.trace.internal.Tracer;
+import io.pharos.broker.trace.internal.feature.TraceFeature;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingServer;
@@ -177,11 +180,12 @@ public final class Broker implements AutoCloseable {
         var dedup = features.add(new DedupFeature(context, storage, topics, transactions, threads.lookups()));
         var send = features.add(new SendFeature(context, store, topics, clients, transactions, timers, stats));
         send.deduplicateBy(dedup.deduplicator());
+        var traces = new TraceWriter(store, context.config(), context.clock());
         var frontEnds = features.add(new FrontEndFeature(
-                context, topics, groups, registry, nameServers, access, rights, listening, threads.metrics()));
+                context, topics, groups, registry, nameServers, access, rights, listening, threads.metrics(), traces));
         var popThreads =
                 new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
-        features.add(new PopFeature(
+        var pops = features.add(new PopFeature(
                 context,
                 storage,
                 topics,
@@ -194,6 +198,20 @@ public final class Broker implements AutoCloseable {
                 stats,
                 frontEnds.cluster(),
                 popThreads));
+        features.add(new TraceFeature(
+                context,
+                new Tracer.Sources(
+                        storage,
+                        topics,
+                        timers.timers(),
+                        transactions,
+                        delays,
+                        offsets,
+                        registry,
+                        pops.service(),
+                        pull.filters(),
+                        context.clock()),
+                traces));
         features.add(new AdministrationFeature(
                 context,
                 storage,

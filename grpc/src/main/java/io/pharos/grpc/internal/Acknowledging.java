@@ -28,8 +28,10 @@ final class Acknowledging {
     private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
+    private final Traces traces;
 
-    Acknowledging(Brokers brokers, ClientSessions sessions, Statuses statuses) {
+    Acknowledging(Brokers brokers, ClientSessions sessions, Statuses statuses, Traces traces) {
+        this.traces = traces;
         this.brokers = brokers;
         this.sessions = sessions;
         this.statuses = statuses;
@@ -57,7 +59,8 @@ final class Acknowledging {
         for (AckMessageEntry entry : request.getEntriesList()) {
             CompletableFuture<Status> status = CompletableFuture.completedFuture(entry.getReceiptHandle())
                     .thenApply(handle -> take(group, topic, handle, caller))
-                    .thenCompose(receipt -> call(caller, receipt, receipt.ack()))
+                    .thenCompose(receipt -> call(caller, receipt, receipt.ack())
+                            .thenRun(() -> traces.processed(caller, receipt, entry.getMessageId(), true)))
                     .handle((reply, failure) -> statuses.of(failure));
             all = all.thenAcceptBoth(
                     status,
@@ -100,6 +103,7 @@ final class Acknowledging {
         return call(caller, receipt, new ChangeInvisibleTime(receipt.ack(), Renewals.LEASE_MILLIS, false))
                 .thenCompose(held -> call(caller, receipt, dead))
                 .thenCompose(stored -> call(caller, receipt, receipt.ack()))
+                .thenRun(() -> traces.processed(caller, receipt, request.getMessageId(), false))
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
                         .setStatus(Statuses.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());

@@ -60,7 +60,7 @@ final class MessagingApi {
         routes = new Routes(core, brokers);
         producing = new Producing(core, brokers, sessions, statuses);
         receiving = new Receiving(core, brokers, sessions, inflating);
-        acknowledging = new Acknowledging(brokers, sessions, statuses);
+        acknowledging = new Acknowledging(brokers, sessions, statuses, new Traces(core));
         core.metrics()
                 .counters(
                         "pharos_grpc_calls_total",

@@ -46,6 +46,7 @@ final class Producing {
     private final ClientSessions sessions;
     private final Statuses statuses;
     private final RecentRoutes recentRoutes;
+    private final Traces traces;
 
     Producing(BrokerCore core, Brokers brokers, ClientSessions sessions, Statuses statuses) {
         this.core = core;
@@ -53,6 +54,7 @@ final class Producing {
         this.sessions = sessions;
         this.statuses = statuses;
         recentRoutes = new RecentRoutes(core);
+        traces = new Traces(core);
     }
 
     /** Nothing is stored unless all messages are valid. */
@@ -192,7 +194,8 @@ final class Producing {
     }
 
     private CompletableFuture<SendResultEntry> store(IncomingMessage message, MessageQueue target, Caller caller) {
-        SendMessage request = message.toRequest(target.queueId(), core.clock().wallMillis());
+        long beganMillis = core.clock().wallMillis();
+        SendMessage request = message.toRequest(target.queueId(), beganMillis);
         SendResultEntry.Builder entry = SendResultEntry.newBuilder()
                 .setMessageId(message.message().getSystemProperties().getMessageId());
         return brokers.call(caller, target.brokerName(), target.topic(), request)
@@ -206,6 +209,7 @@ final class Producing {
                                 .build();
                     }
                     SendMessage.Answer stored = SendMessage.Answer.from(reply.ext());
+                    traces.sent(caller, message, stored, beganMillis);
                     if (message.type() == MessageType.TRANSACTION) {
                         long physicalOffset = MessageId.parse(stored.msgId()).physicalOffset();
                         entry.setTransactionId(
@@ -240,7 +244,8 @@ final class Producing {
                 request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
                 request.getMessageId());
         return brokers.call(caller, half.brokerName(), topic, end)
-                .thenApply(reply -> EndTransactionResponse.newBuilder()
+                .thenRun(() -> traces.ended(caller, end, half.brokerName()))
+                .thenApply(ended -> EndTransactionResponse.newBuilder()
                         .setStatus(Statuses.OK)
                         .build());
     }

@@ -44,12 +44,14 @@ final class Receiving {
     private final Brokers brokers;
     private final ClientSessions sessions;
     private final Executor inflating;
+    private final Traces traces;
 
     Receiving(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
         this.inflating = inflating;
+        traces = new Traces(core);
     }
 
     /**
@@ -193,6 +195,7 @@ final class Receiving {
                 }
                 room -= message.getBody().size();
                 messages.add(message.build());
+                traces.received(caller, receipts.get(i), messages.get(i));
             }
             return messages;
         }

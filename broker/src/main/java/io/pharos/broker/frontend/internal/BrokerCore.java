@@ -74,6 +74,8 @@ public interface BrokerCore {
 
     MemoryBudget memory();
 
+    TraceWriter traces();
+
     PortGuard portGuard();
 
     ServerMetrics metrics();

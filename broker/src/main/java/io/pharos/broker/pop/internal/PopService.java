@@ -393,6 +393,20 @@ public final class PopService implements MasterService {
         return lease == null ? 0 : Math.max(0, lease.attempts() - 1);
     }
 
+    /** Null if the group has no pop state in the queue. */
+    public @Nullable PopStatus statusOf(GroupQueue key, long offset) {
+        PopQueue queue = context.state().find(key);
+        if (queue == null) {
+            return null;
+        }
+        // The cursor first, so that a delivery in between is not taken for an acknowledgement.
+        boolean wasPassed = offset < queue.position().cursor();
+        Lease lease = queue.lease(offset);
+        return lease == null
+                ? new PopStatus(wasPassed, -1, 0)
+                : new PopStatus(true, lease.visibleAt(), lease.attempts());
+    }
+
     /** Removes the pop state of a group in a topic, or in all for null. */
     public CompletableFuture<?> forget(String group, @Nullable String topic) {
         PopChange.Forget change = new PopChange.Forget(group, topic == null ? "" : topic);

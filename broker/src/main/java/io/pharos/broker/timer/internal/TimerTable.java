@@ -299,6 +299,14 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
+    /** Whether a timer is pending, claimed or not. */
+    boolean contains(TimerKey key) throws IOException {
+        synchronized (queue) {
+            TimerEntry entry = queue.find(key);
+            return entry != null && !entry.isTombstone();
+        }
+    }
+
     /** Releases claims for which nothing was appended. */
     void release(Collection<TimerKey> keys) {
         synchronized (queue) {

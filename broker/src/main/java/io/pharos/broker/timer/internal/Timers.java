@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -250,6 +251,42 @@ public final class Timers {
 
     private static RequestFailed refused(String reason) {
         return new RequestFailed(ResponseCode.ILLEGAL_OPERATION, "recall failed: " + reason);
+    }
+
+    /** Whether the timer of a record is still pending. Reads from the disk. */
+    public boolean isPending(MessageRecord record) throws IOException {
+        long due = Parking.number(TimedMessages.property(record, MessageProperties.TIMER_DUE), 0);
+        return table.contains(
+                record.topic().equals(TimedMessages.TOPIC)
+                        ? new TimerKey(due, record.physicalOffset())
+                        : TimedMessages.apacheKey(
+                                due,
+                                TimedMessages.property(record, MessageProperties.REAL_TOPIC),
+                                TimedMessages.property(record, MessageProperties.UNIQUE_KEY)));
+    }
+
+    /**
+     * Visits the pending timers of a topic, in delivery order. Reads from the disk.
+     *
+     * @param limit timers of all topics to read
+     * @return false if it stopped at the limit
+     */
+    public boolean scan(String topic, int limit, Consumer<MessageRecord> visitor) {
+        TimerKey next = TimerKey.FIRST;
+        for (int read = 0; read < limit; ) {
+            List<ListTimers.Timer> page = table.countByTopic().containsKey(topic) ? list(next) : List.of();
+            if (page.isEmpty()) {
+                return true;
+            }
+            page.stream()
+                    .map(ListTimers.Timer::record)
+                    .filter(record -> TimedMessages.property(record, MessageProperties.REAL_TOPIC)
+                            .equals(topic))
+                    .forEach(visitor);
+            read += page.size();
+            next = page.get(page.size() - 1).key().next();
+        }
+        return false;
     }
 
     /** One page of deliverable timers. Reads from the disk. */

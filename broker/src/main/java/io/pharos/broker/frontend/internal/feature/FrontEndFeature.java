@@ -26,6 +26,7 @@ import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
@@ -71,6 +72,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final AccessFeature rights;
     private final Forwarding forwarding;
     private final @Nullable Supplier<Credential> peerCredential;
+    private final TraceWriter traces;
     private final Clients clients;
     private final ClusterClient cluster;
     private final CompletableFuture<RemotingServer> server;
@@ -88,7 +90,9 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             AccessSetup access,
             AccessFeature rights,
             CompletableFuture<RemotingServer> server,
-            ServerMetrics metrics) {
+            ServerMetrics metrics,
+            TraceWriter traces) {
+        this.traces = traces;
         config = context.config();
         timer = context.timer();
         clock = context.clock();
@@ -213,6 +217,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public MemoryBudget memory() {
         return memory;
+    }
+
+    @Override
+    public TraceWriter traces() {
+        return traces;
     }
 
     @Override

@@ -215,6 +215,10 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 .enter(table, broker.pool(Pool.ADMIN));
     }
 
+    public PopService service() {
+        return service;
+    }
+
     private static List<Resource> resources(BatchAck request) {
         return request.entries().stream()
                 .flatMap(entry -> Stream.of(Resource.group(entry.group()), Resource.topic(entry.topic())))

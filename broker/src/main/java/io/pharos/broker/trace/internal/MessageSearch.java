@@ -1,0 +1,180 @@
+package io.pharos.broker.trace.internal;
+
+import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.broker.PopReceipt;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
+import io.pharos.store.KeyQuery;
+import io.pharos.store.MessageStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the records of one topic's messages for one request, wherever they wait. Reads from the disk. Not thread-safe. */
+final class MessageSearch {
+    private static final int MAX_RECORDS = 256;
+    private static final int MAX_SCANNED_TIMERS = 100_000;
+    private static final long MAX_BYTES = 12 << 20;
+    private static final List<String> WAITING_TOPICS = List.of(
+            HalfMessages.TOPIC,
+            DelayLevels.TOPIC,
+            TimedMessages.TOPIC,
+            TimedMessages.APACHE_TOPIC,
+            HalfMessages.DISCARD_TOPIC);
+
+    private final Tracer.Sources sources;
+    private final MessageStore store;
+    private final String topic;
+    private boolean isIncomplete;
+
+    MessageSearch(Tracer.Sources sources, String topic) {
+        this.sources = sources;
+        store = sources.storage().store();
+        this.topic = topic;
+    }
+
+    static String property(MessageRecord record, String name) {
+        return Objects.requireNonNullElse(MessageProperties.get(record.properties(), name), "");
+    }
+
+    /** The unique key, or else the offset id. */
+    static String idOf(MessageRecord record) {
+        String key = property(record, MessageProperties.UNIQUE_KEY);
+        return key.isEmpty() ? offsetIdOf(record) : key;
+    }
+
+    private static String offsetIdOf(MessageRecord record) {
+        return MessageId.text(record.storeHost(), record.physicalOffset());
+    }
+
+    private static boolean matches(MessageRecord record, String key, boolean isId) {
+        return isId
+                ? key.equals(idOf(record)) || key.equalsIgnoreCase(offsetIdOf(record))
+                : List.of(property(record, MessageProperties.KEYS).split(" ", -1))
+                        .contains(key);
+    }
+
+    /** Whether a limit was reached, so that the absence of a record proves nothing. */
+    boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    /** The topic's message with an offset id; null if the text is none, or names a record of another topic. */
+    @Nullable
+    MessageRecord atOffsetId(String id) {
+        long offset;
+        try {
+            offset = MessageId.parse(id).physicalOffset();
+        } catch (IllegalArgumentException uniqueKey) {
+            return null;
+        }
+        return store.recordAt(offset)
+                .filter(record -> belongs(record) && matches(record, id, true))
+                .orElse(null);
+    }
+
+    private boolean belongs(MessageRecord record) {
+        String stored = record.topic();
+        return record.physicalOffset() >= store.begun(topic)
+                && topic.equals(
+                        WAITING_TOPICS.contains(stored) ? property(record, MessageProperties.REAL_TOPIC) : stored);
+    }
+
+    /** The records in the topic's queues. */
+    List<MessageRecord> queued(String key, boolean isId) {
+        return find(topic, key).filter(record -> matches(record, key, isId)).toList();
+    }
+
+    /** The records in which messages wait or have waited. */
+    List<MessageRecord> parked(String key, boolean isId) {
+        return WAITING_TOPICS.stream()
+                .flatMap(system -> find(system, key))
+                .filter(record -> belongs(record) && matches(record, key, isId))
+                .toList();
+    }
+
+    /** A timer outlasts its record in the commit log, and with it its entry in the key index. */
+    List<MessageRecord> timersOutsideTheLog(String key, boolean isId) {
+        List<MessageRecord> found = new ArrayList<>();
+        if (store.logStart() > 0) {
+            isIncomplete |= !sources.timers().scan(topic, MAX_SCANNED_TIMERS, record -> {
+                if (matches(record, key, isId)
+                        && found.stream().mapToLong(MessageRecord::size).sum() < MAX_BYTES) {
+                    found.add(record);
+                }
+            });
+        }
+        return found;
+    }
+
+    /** The retries and dead letters of a message for one group, in the order of the log. */
+    List<MessageRecord> copies(String id, String group, List<MessageRecord> delayed) {
+        Set<String> retryTopics = Set.of(
+                Names.RETRY + group, PopReceipt.storedTopic(group, topic, 1), PopReceipt.storedTopic(group, topic, 2));
+        Stream<MessageRecord> queued = Stream.concat(retryTopics.stream(), Stream.of(Names.DEAD_LETTERS + group))
+                .flatMap(name -> find(name, id));
+        return Stream.concat(
+                        queued,
+                        delayed.stream()
+                                .filter(record -> retryTopics.contains(property(record, MessageProperties.REAL_TOPIC))))
+                .filter(record ->
+                        id.equals(idOf(record)) && topic.equals(property(record, MessageProperties.RETRY_TOPIC)))
+                .sorted(Comparator.comparingLong(MessageRecord::physicalOffset))
+                .toList();
+    }
+
+    /** The delayed records with an id, which include the retries of all groups. */
+    List<MessageRecord> delayed(String id) {
+        return find(DelayLevels.TOPIC, id).toList();
+    }
+
+    private Stream<MessageRecord> find(String storedTopic, String key) {
+        List<MessageRecord> found =
+                store.find(KeyQuery.of(storedTopic, key, MAX_RECORDS)).messages();
+        // The store ends a search before it exceeds its limit in bytes.
+        isIncomplete |= found.size() == MAX_RECORDS
+                || found.stream().mapToLong(MessageRecord::size).sum() > MAX_BYTES / 2;
+        return found.stream();
+    }
+
+    /** Whether a parked record is still waiting. */
+    boolean isWaiting(MessageRecord record) {
+        if (record.physicalOffset() >= sources.storage().state().appliedOffset()) {
+            return !record.topic().equals(HalfMessages.DISCARD_TOPIC);
+        }
+        try {
+            return switch (record.topic()) {
+                case HalfMessages.TOPIC -> sources.transactions().isUndecided(record.physicalOffset());
+                case DelayLevels.TOPIC ->
+                    record.queueOffset()
+                            >= sources.delays().progress().offsets().getOrDefault(record.queueId() + 1, 0L);
+                case TimedMessages.TOPIC, TimedMessages.APACHE_TOPIC ->
+                    sources.timers().isPending(record);
+                default -> false;
+            };
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** When a delayed or timed record is due. */
+    Instant dueTime(MessageRecord record) {
+        return Instant.ofEpochMilli(
+                record.topic().equals(DelayLevels.TOPIC)
+                        ? record.storeMillis()
+                                + store.settings().delays().waitingMillis(record.topic(), record.properties())
+                        : Parking.number(property(record, MessageProperties.TIMER_DUE), 0));
+    }
+}

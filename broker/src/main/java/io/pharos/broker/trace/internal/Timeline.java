@@ -1,0 +1,191 @@
+package io.pharos.broker.trace.internal;
+
+import static io.pharos.broker.trace.internal.MessageSearch.property;
+
+import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.timer.internal.TimedMessages;
+import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.extension.TraceEvent;
+import io.pharos.protocol.extension.TraceEvent.Kind;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Builds the events of one message id. Reads from the disk. Not thread-safe. */
+final class Timeline {
+    private final MessageSearch search;
+    private final GroupStates states;
+    private final String topic;
+    private final String id;
+    private final List<TraceEvent> events = new ArrayList<>();
+
+    Timeline(MessageSearch search, GroupStates states, String topic, String id) {
+        this.search = search;
+        this.states = states;
+        this.topic = topic;
+        this.id = id;
+    }
+
+    /** Returns the events of the message that a record belongs to. */
+    List<TraceEvent> build(MessageRecord known, Collection<String> groups) {
+        NavigableMap<Long, MessageRecord> records = new TreeMap<>(Map.of(known.physicalOffset(), known));
+        search.parked(id, true).forEach(record -> records.put(record.physicalOffset(), record));
+        Set<Long> waiting = records.values().stream()
+                .filter(record -> !isQueued(record) && search.isWaiting(record))
+                .map(MessageRecord::physicalOffset)
+                .collect(Collectors.toCollection(HashSet::new));
+        // After that check, so that a record that no longer waits has its successor among these.
+        Stream.concat(search.parked(id, true).stream(), search.queued(id, true).stream())
+                .forEach(record -> {
+                    if (records.put(record.physicalOffset(), record) == null
+                            && !isQueued(record)
+                            && search.isWaiting(record)) {
+                        waiting.add(record.physicalOffset());
+                    }
+                });
+        MessageRecord lastQueued = null;
+        for (MessageRecord record : records.values()) {
+            addArrival(record, record.physicalOffset() == records.firstKey());
+            if (isQueued(record)) {
+                add(
+                        Kind.STORED,
+                        record.storeMillis(),
+                        "",
+                        "queue " + record.queueId() + ", offset " + record.queueOffset());
+                lastQueued = record;
+            } else {
+                addParked(
+                        record,
+                        waiting.contains(record.physicalOffset()),
+                        records.tailMap(record.physicalOffset(), false).values());
+            }
+        }
+        if (lastQueued != null) {
+            addGroups(lastQueued, groups);
+        }
+        return events;
+    }
+
+    private boolean isQueued(MessageRecord record) {
+        return record.topic().equals(topic);
+    }
+
+    private static boolean isRelease(MessageRecord record) {
+        return Origin.TIMER.source(record.preparedOffset()) >= 0 || Origin.DELAY.source(record.preparedOffset()) >= 0;
+    }
+
+    private static boolean isCommit(MessageRecord record) {
+        return (record.sysFlag() & SysFlag.TRANSACTION) == SysFlag.COMMIT && !isRelease(record);
+    }
+
+    private static boolean isDiscard(MessageRecord record) {
+        return record.topic().equals(HalfMessages.DISCARD_TOPIC);
+    }
+
+    private void addArrival(MessageRecord record, boolean isFirst) {
+        if (isFirst || !(isRelease(record) || isCommit(record) || isDiscard(record))) {
+            String name = property(record, "__BORNHOST");
+            String producers = property(record, MessageProperties.PRODUCER_GROUP);
+            add(
+                    Kind.SENT,
+                    record.bornMillis(),
+                    "",
+                    "by " + record.bornHost() + (name.isEmpty() ? "" : " (" + Quoted.bounded(name) + ")")
+                            + (producers.isEmpty() ? "" : " of producer group " + Quoted.bounded(producers)));
+        }
+        if (isCommit(record)) {
+            add(Kind.COMMITTED, record.storeMillis(), "", "the transaction was committed");
+        }
+    }
+
+    private void addParked(MessageRecord record, boolean isWaiting, Collection<MessageRecord> later) {
+        if (isDiscard(record)) {
+            add(Kind.DISCARDED, record.storeMillis(), "", "no producer decided the transaction in time");
+            return;
+        }
+        boolean isHalf = record.topic().equals(HalfMessages.TOPIC);
+        String reason = isHalf ? "as a half message" : "until " + search.dueTime(record);
+        add(Kind.WAITING, record.storeMillis(), "", reason);
+        if (isWaiting) {
+            add(Kind.WAITING, TraceEvent.NOW, "", isHalf ? "for the producer's decision" : reason);
+        } else if (later.stream().noneMatch(next -> succeeds(next, record))) {
+            if (search.isIncomplete()) {
+                add(
+                        Kind.UNKNOWN,
+                        TraceEvent.NOW,
+                        "",
+                        "it no longer waits, and the search for its successor reached a limit");
+            } else if (isHalf) {
+                add(Kind.ROLLED_BACK, TraceEvent.NOW, "", "the transaction has ended without a commit");
+            } else {
+                add(Kind.REMOVED, TraceEvent.NOW, "", "it was recalled, or a drain moved it to another broker");
+            }
+        }
+    }
+
+    /** Records that Apache RocketMQ wrote do not name their source, so any later one counts. */
+    private static boolean succeeds(MessageRecord next, MessageRecord parked) {
+        return switch (parked.topic()) {
+            case HalfMessages.TOPIC -> isCommit(next) || isDiscard(next);
+            case TimedMessages.TOPIC -> Origin.TIMER.source(next.preparedOffset()) == parked.physicalOffset();
+            default -> true;
+        };
+    }
+
+    private void addGroups(MessageRecord queued, Collection<String> groups) {
+        if (groups.isEmpty()) {
+            add(Kind.PENDING, TraceEvent.NOW, "", "no consumer group reads this topic here");
+        }
+        List<MessageRecord> delayed = search.delayed(id);
+        for (String group : groups) {
+            // The state first, because a consumer stores a retry before it moves on.
+            GroupStates.State state = states.of(group, topic, queued);
+            MessageRecord previous = queued;
+            for (MessageRecord copy : search.copies(id, group, delayed)) {
+                GroupStates.State next = addCopy(group, copy, previous);
+                state = copy.physicalOffset() > queued.physicalOffset() ? next : state;
+                previous = copy;
+            }
+            if (state.kind() == Kind.CONSUMED
+                    && (search.isIncomplete()
+                            || property(queued, MessageProperties.UNIQUE_KEY).isEmpty())) {
+                state = new GroupStates.State(Kind.UNKNOWN, state.detail() + ", but its retries cannot be searched");
+            }
+            add(state.kind(), TraceEvent.NOW, group, state.detail());
+        }
+    }
+
+    /** Returns the state if this is the last copy. */
+    private GroupStates.State addCopy(String group, MessageRecord copy, MessageRecord previous) {
+        if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
+            add(Kind.DEAD, copy.storeMillis(), group, "moved to " + copy.topic());
+            return new GroupStates.State(Kind.DEAD, "'pharos dlq resend' delivers it again");
+        }
+        if (copy.topic().equals(DelayLevels.TOPIC)) {
+            add(Kind.RETRIED, copy.storeMillis(), group, "sent back for retry " + copy.reconsumeTimes());
+            return new GroupStates.State(
+                    Kind.PENDING, "retry " + copy.reconsumeTimes() + " is due at " + search.dueTime(copy));
+        }
+        if (!previous.topic().equals(DelayLevels.TOPIC)) {
+            add(Kind.RETRIED, copy.storeMillis(), group, "sent to " + copy.topic());
+        }
+        return states.of(group, topic, copy);
+    }
+
+    private void add(Kind kind, long millis, String group, String detail) {
+        events.add(new TraceEvent(id, kind, millis, group, detail));
+    }
+}
