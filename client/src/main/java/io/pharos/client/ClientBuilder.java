@@ -9,9 +9,11 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Network;
 import io.pharos.client.internal.RouteCache;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.client.route.WatcherSettings;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.internal.trace.TraceRecord;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.TlsClientConfig;
 import java.time.Duration;
@@ -33,6 +35,7 @@ public final class ClientBuilder {
     private ClientMetrics metrics = ClientMetrics.NONE;
     private @Nullable TlsClientConfig tls;
     private @Nullable Credential credential;
+    private @Nullable String traceTopic;
 
     ClientBuilder(String addresses) {
         nameServers = Stream.of(addresses.split("[;,]", -1))
@@ -103,6 +106,17 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Writes Apache RocketMQ's trace records to {@code RMQ_SYS_TRACE_TOPIC}, which needs a broker with {@code traceTopicEnable}. */
+    public ClientBuilder messageTrace() {
+        return messageTrace(TraceRecord.DEFAULT_TOPIC);
+    }
+
+    /** Writes trace records to an existing topic, to which no namespace applies. They never delay or fail a send. */
+    public ClientBuilder messageTrace(String topic) {
+        traceTopic = Arguments.topic(topic);
+        return this;
+    }
+
     /** Creates the client. Connections are opened on first use. */
     public PharosClient connect() {
         EventLoop timer = new EventLoop("pharos-timer");
@@ -118,10 +132,26 @@ public final class ClientBuilder {
                             POLLS_BETWEEN_WATCH_ATTEMPTS,
                             RECONNECT_DELAY,
                             credential));
+            Namespace prefix = new Namespace(namespace);
+            TraceReporter traces = traceTopic == null
+                    ? null
+                    : new TraceReporter(
+                            new ClientContext(
+                                    name,
+                                    new Namespace(""),
+                                    requestTimeout,
+                                    routes,
+                                    network,
+                                    Clock.system(),
+                                    timer,
+                                    ClientMetrics.NONE,
+                                    new Children()),
+                            prefix,
+                            traceTopic);
             return new PharosClient(
                     new ClientContext(
                             name,
-                            new Namespace(namespace),
+                            prefix,
                             requestTimeout,
                             routes,
                             network,
@@ -130,7 +160,9 @@ public final class ClientBuilder {
                             metrics,
                             new Children()),
                     routes,
-                    timer);
+                    timer,
+                    traces,
+                    traces == null ? Observer.NONE : traces);
         } catch (RuntimeException failure) {
             timer.close();
             throw failure;

@@ -8,9 +8,11 @@ import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.RouteCache;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.producer.ProducerBuilder;
 import io.pharos.protocol.broker.MessageQueue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point: a connection to a Pharos or Apache RocketMQ cluster. Thread-safe; an application needs one.
@@ -25,8 +27,17 @@ public final class PharosClient implements AutoCloseable {
     private final ClientContext context;
     private final RouteCache routes;
     private final EventLoop timer;
+    private final Observer observer;
+    private final @Nullable TraceReporter traces;
 
-    PharosClient(ClientContext context, RouteCache routes, EventLoop timer) {
+    PharosClient(
+            ClientContext context,
+            RouteCache routes,
+            EventLoop timer,
+            @Nullable TraceReporter traces,
+            Observer observer) {
+        this.observer = observer;
+        this.traces = traces;
         this.context = context;
         this.routes = routes;
         this.timer = timer;
@@ -48,12 +59,12 @@ public final class PharosClient implements AutoCloseable {
 
     /** Starts configuring a producer. */
     public ProducerBuilder producer() {
-        return new ProducerBuilder(context);
+        return new ProducerBuilder(context, observer);
     }
 
     /** Starts configuring a member of a consumer group. */
     public ConsumerBuilder consumer(String group) {
-        return new ConsumerBuilder(context, group);
+        return new ConsumerBuilder(context, group, observer);
     }
 
     /**
@@ -74,6 +85,9 @@ public final class PharosClient implements AutoCloseable {
     @Override
     public void close() {
         context.children().closeAll();
+        if (traces != null) {
+            traces.close();
+        }
         routes.close();
         timer.close();
     }

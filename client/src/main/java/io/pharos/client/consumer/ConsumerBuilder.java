@@ -5,6 +5,7 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.error.TopicNotFoundException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.route.Names;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ public final class ConsumerBuilder {
     private static final int DEFAULT_RETRIES = 16;
 
     private final ClientContext context;
+    private final Observer observer;
     private final String group;
     private final SortedMap<String, Subscription> subscriptions = new TreeMap<>();
     private @Nullable StartPosition start;
@@ -41,6 +43,12 @@ public final class ConsumerBuilder {
 
     /** Internal; applications call {@code PharosClient.consumer(group)}. */
     public ConsumerBuilder(ClientContext context, String group) {
+        this(context, group, Observer.NONE);
+    }
+
+    /** Not API: use {@code PharosClient.consumer}. */
+    public ConsumerBuilder(ClientContext context, String group, Observer observer) {
+        this.observer = observer;
         this.context = context;
         this.group = Arguments.group(context.namespace().wrap(Arguments.group(group)));
     }
@@ -159,7 +167,7 @@ public final class ConsumerBuilder {
 
     /** Starts a consumer that the application polls. Without a subscription, use {@link PollConsumer#assign}. */
     public PollConsumer startPolling() {
-        PollConsumer consumer = new PollConsumer(join(ConsumerSettings.Mode.POLL));
+        PollConsumer consumer = new PollConsumer(join(ConsumerSettings.Mode.POLL), observer);
         context.children().addConsumer(consumer, consumer::close);
         return consumer;
     }
@@ -182,7 +190,7 @@ public final class ConsumerBuilder {
         Arguments.require(
                 start == null || start == StartPosition.EARLIEST || start == StartPosition.LATEST,
                 "a pop consumer cannot start at a time; reset the group's offsets instead");
-        PopConsumer consumer = new PopConsumer(context, settings(mode));
+        PopConsumer consumer = new PopConsumer(context, settings(mode), observer);
         try {
             consumer.start(allowMissingTopics);
         } catch (RuntimeException failure) {
@@ -198,7 +206,7 @@ public final class ConsumerBuilder {
         Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");
         Retries.Policy policy =
                 new Retries.Policy(maxRetries == null ? defaultRetries : maxRetries, retryDelayLevel, localRetryDelay);
-        PushConsumer consumer = new PushConsumer(join(mode), policy, listener, threads);
+        PushConsumer consumer = new PushConsumer(join(mode), policy, listener, threads, observer);
         context.children().addConsumer(consumer, consumer::close);
         consumer.start();
         return consumer;

@@ -4,6 +4,7 @@ import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import java.time.Duration;
@@ -31,10 +32,12 @@ public final class PollConsumer implements AutoCloseable {
 
     private final GroupMember member;
     private final ConsumerContext context;
+    private final Observer observer;
     private final Set<AssignedQueue> polledQueues = new HashSet<>();
     private @Nullable Thread pollingThread;
 
-    PollConsumer(GroupMember member) {
+    PollConsumer(GroupMember member, Observer observer) {
+        this.observer = observer;
         this.member = member;
         context = member.context;
     }
@@ -47,7 +50,7 @@ public final class PollConsumer implements AutoCloseable {
     /** Returns up to {@code maxMessages} as soon as there is one; none at the timeout. Each queue's messages are in order. */
     public List<ReceivedMessage> poll(Duration timeout, int maxMessages) {
         Arguments.inRange("maxMessages", maxMessages, 1, Integer.MAX_VALUE);
-        return context.guard.get(() -> {
+        List<ReceivedMessage> polled = context.guard.get(() -> {
             checkOpen();
             pollingThread = Thread.currentThread();
             acknowledgePolled();
@@ -61,6 +64,8 @@ public final class PollConsumer implements AutoCloseable {
             }
             return Collections.unmodifiableList(messages);
         });
+        observer.received(context.settings.group(), polled);
+        return polled;
     }
 
     /** Replaces the queues of a consumer without subscriptions. It uses the group's offsets, but takes no part in rebalances. */

@@ -10,6 +10,7 @@ import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.MessageQueue;
@@ -49,6 +50,7 @@ public final class PopConsumer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final ClientContext context;
+    private final Observer observer;
     private final ConsumerSettings settings;
     private final Rpc rpc;
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
@@ -64,7 +66,8 @@ public final class PopConsumer implements AutoCloseable {
     private volatile CompletableFuture<Void> routeChanged = new CompletableFuture<>();
     private volatile boolean closed;
 
-    PopConsumer(ClientContext context, ConsumerSettings settings) {
+    PopConsumer(ClientContext context, ConsumerSettings settings, Observer observer) {
+        this.observer = observer;
         this.context = context;
         this.settings = settings;
         rpc = context.network().open("pharos-consumer", RequestTable.builder().build(), address -> {});
@@ -229,6 +232,8 @@ public final class PopConsumer implements AutoCloseable {
             }
         }
         context.metrics().received(settings.group(), topic, messages.size());
+        observer.received(
+                settings.group(), messages.stream().map(PoppedMessage::message).toList());
         return messages;
     }
 

@@ -1,6 +1,7 @@
 package io.pharos.client.consumer;
 
 import io.pharos.client.error.ClientInterruptedException;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -16,12 +17,14 @@ public final class PushConsumer implements AutoCloseable {
 
     private final GroupMember member;
     private final ConsumerContext context;
+    private final Observer observer;
     private final Retries retries;
     private final MessageListener listener;
     private final List<Thread> workers = new ArrayList<>();
     private final LogLimiter listenerFailures;
 
-    PushConsumer(GroupMember member, Retries.Policy policy, MessageListener listener, int threads) {
+    PushConsumer(GroupMember member, Retries.Policy policy, MessageListener listener, int threads, Observer observer) {
+        this.observer = observer;
         this.member = member;
         this.listener = listener;
         context = member.context;
@@ -102,11 +105,14 @@ public final class PushConsumer implements AutoCloseable {
 
     private boolean deliver(PulledMessage message) {
         long start = context.nowNanos();
+        Observer.Processing observed = observer.processing(context.settings.group(), message);
         boolean success = false;
         try {
             listener.onMessage(message);
             success = true;
+            observed.ended(null);
         } catch (Throwable failure) {
+            observed.ended(failure);
             if (listenerFailures.allows()) {
                 LOG.warn(
                         "listener failed group=[{}] message=[{}] retries=[{}]",

@@ -72,10 +72,25 @@ final class Batch {
         return body.flip();
     }
 
+    private static SendMessage.Answer withOffsetId(SendMessage.Answer all, String offsetId) {
+        return new SendMessage.Answer(
+                offsetId,
+                all.queueId(),
+                all.queueOffset(),
+                all.transactionId(),
+                all.region(),
+                all.traceOn(),
+                all.recallHandle());
+    }
+
     /** Gives a receipt to each message that has not expired meanwhile, and returns those messages. */
     List<PendingSend> acknowledge(String topic, Acknowledgement acknowledgement) {
         SendMessage.Answer response = acknowledgement.answer();
         MessageQueue stored = new MessageQueue(topic, queue.brokerName(), queue.queueId());
+        // Only a trace record needs each message's own offset id.
+        List<String> offsetIds = sends.get(0).observed == null
+                ? List.of()
+                : List.of(response.msgId().split(",", -1));
         List<PendingSend> acknowledged = new ArrayList<>(sends.size());
         for (int i = 0; i < sends.size(); i++) {
             PendingSend send = sends.get(i);
@@ -87,7 +102,7 @@ final class Batch {
                                 send.message.delayed() ? -1 : response.queueOffset() + i,
                                 response.recallHandle())
                         : acknowledgement.firstReceipt(i, send.message.id(), stored);
-                send.response = response;
+                send.response = offsetIds.size() == sends.size() ? withOffsetId(response, offsetIds.get(i)) : response;
                 send.storedAt = broker.address;
                 acknowledged.add(send);
             }

@@ -1,6 +1,7 @@
 package io.pharos.client.producer;
 
 import io.pharos.client.error.PharosException;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
@@ -22,6 +23,8 @@ final class PendingSend {
     final CompletableFuture<SendReceipt> future = new CompletableFuture<>();
 
     SendBuffer.@Nullable Generation generation;
+
+    Observer.@Nullable Send observed;
     /** Must be sent in a request of its own. */
     boolean solo;
     /** Its outcome is decided, although a request with it may still be in flight. */
@@ -57,6 +60,11 @@ final class PendingSend {
     }
 
     void completeFuture() {
+        if (observed != null && receipt != null) {
+            observed.succeeded(receipt, Objects.requireNonNull(response), Objects.requireNonNull(storedAt));
+        } else if (observed != null) {
+            observed.failed(Objects.requireNonNull(failure));
+        }
         if (receipt != null) {
             future.complete(receipt);
         } else {

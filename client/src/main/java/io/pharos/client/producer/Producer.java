@@ -9,6 +9,7 @@ import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Guard;
 import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.EndTransaction;
@@ -43,6 +44,7 @@ public final class Producer implements AutoCloseable {
 
     private final Map<String, TopicSender> topics = new ConcurrentHashMap<>();
     private final ClientContext context;
+    private final Observer observer;
     private final ProducerSettings settings;
     private final MessageEncoder encoder;
     private final SendBuffer buffer;
@@ -59,7 +61,9 @@ public final class Producer implements AutoCloseable {
             ClientContext context,
             ProducerSettings settings,
             @Nullable TransactionChecker checker,
-            List<String> checkedTopics) {
+            List<String> checkedTopics,
+            Observer observer) {
+        this.observer = observer;
         this.context = context;
         this.settings = settings;
         encoder = new MessageEncoder(settings, context.clock());
@@ -68,7 +72,7 @@ public final class Producer implements AutoCloseable {
         oneWayFailures = new LogLimiter(context.clock(), "failed one-way sends", Duration.ofSeconds(10), 5);
         heartbeatGuard = new Guard(context.scheduler());
         masters = new Masters(context);
-        checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters);
+        checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters, observer);
         RequestTable.Builder handlers = RequestTable.builder();
         if (checks != null) {
             checks.enter(handlers, this::rpc);
@@ -142,16 +146,19 @@ public final class Producer implements AutoCloseable {
         return new Transaction(
                 receipt,
                 commit -> rpc.callChecked(
-                        masters.known(topic, receipt.queue().brokerName()).orElse(storedAt),
-                        new EndTransaction(
-                                topic,
-                                settings.group(),
-                                half.queueOffset(),
-                                physicalOffset,
-                                commit ? SysFlag.COMMIT : SysFlag.ROLLBACK,
-                                false,
-                                receipt.messageId()),
-                        context.requestTimeout()));
+                                masters.known(topic, receipt.queue().brokerName())
+                                        .orElse(storedAt),
+                                new EndTransaction(
+                                        topic,
+                                        settings.group(),
+                                        half.queueOffset(),
+                                        physicalOffset,
+                                        commit ? SysFlag.COMMIT : SysFlag.ROLLBACK,
+                                        false,
+                                        receipt.messageId()),
+                                context.requestTimeout())
+                        .thenRun(() -> observer.transactionEnded(
+                                settings.group(), message.topic(), receipt.messageId(), storedAt, commit, false)));
     }
 
     /**
@@ -223,17 +230,26 @@ public final class Producer implements AutoCloseable {
     }
 
     private PendingSend enqueue(Message message, boolean synchronous, boolean half) {
+        buffer.checkOpen();
+        Observer.Send observed = observer.sending(settings.group(), message, half);
         try {
-            buffer.checkOpen();
             long timeoutNanos = settings.sendTimeout().toNanos();
             PendingSend send = new PendingSend(
-                    encoder.encode(message, half), context.clock().monotonicNanos(), synchronous);
+                    encoder.encode(observed == null ? message : observed.message(), half),
+                    context.clock().monotonicNanos(),
+                    synchronous);
+            send.observed = observed;
             TopicSender sender = senderOf(message.topic());
             buffer.acquire(send, completions.isCallbackThread() ? 0 : timeoutNanos);
             sender.add(send);
             return send;
-        } catch (PharosException rejected) {
-            context.metrics().sendFailed(message.topic(), 1);
+        } catch (RuntimeException rejected) {
+            if (observed != null) {
+                observed.failed(rejected);
+            }
+            if (rejected instanceof PharosException) {
+                context.metrics().sendFailed(message.topic(), 1);
+            }
             throw rejected;
         }
     }

@@ -3,6 +3,7 @@ package io.pharos.client.producer;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.Compression;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ public final class ProducerBuilder {
     private static final String DEFAULT_GROUP = "pharos-producer";
 
     private final ClientContext context;
+    private final Observer observer;
     private String group = DEFAULT_GROUP;
     private Duration sendTimeout = Duration.ofSeconds(10);
     private int bufferBytes = 32 << 20;
@@ -30,6 +32,12 @@ public final class ProducerBuilder {
 
     /** Internal; applications call {@code PharosClient.producer()}. */
     public ProducerBuilder(ClientContext context) {
+        this(context, Observer.NONE);
+    }
+
+    /** Not API: use {@code PharosClient.producer}. */
+    public ProducerBuilder(ClientContext context, Observer observer) {
+        this.observer = observer;
         this.context = context;
     }
 
@@ -110,7 +118,8 @@ public final class ProducerBuilder {
                         compressFromBytes,
                         autoCreateTopics),
                 checker,
-                checkedTopics);
+                checkedTopics,
+                observer);
         context.children().addProducer(producer, producer::close);
         return producer;
     }

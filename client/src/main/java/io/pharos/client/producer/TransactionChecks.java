@@ -3,6 +3,7 @@ package io.pharos.client.producer;
 import io.pharos.client.consumer.RecordMessages;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.EndTransaction;
@@ -33,13 +34,16 @@ final class TransactionChecks {
     private static final int MAX_WAITING = 1_000;
 
     private final ClientContext context;
+    private final Observer observer;
     private final String group;
     private final TransactionChecker checker;
     private final Masters masters;
     private final LogLimiter noise;
     private final ThreadPoolExecutor thread;
 
-    TransactionChecks(ClientContext context, String group, TransactionChecker checker, Masters masters) {
+    TransactionChecks(
+            ClientContext context, String group, TransactionChecker checker, Masters masters, Observer observer) {
+        this.observer = observer;
         this.context = context;
         this.group = group;
         this.checker = checker;
@@ -90,6 +94,14 @@ final class TransactionChecks {
                     .whenComplete((response, failure) -> {
                         if (failure != null) {
                             failed(end.messageId(), failure);
+                        } else {
+                            observer.transactionEnded(
+                                    group,
+                                    message.topic(),
+                                    end.messageId(),
+                                    peer,
+                                    end.decision() == SysFlag.COMMIT,
+                                    true);
                         }
                     });
         }
