@@ -112,7 +112,10 @@ declare namespace Api {
         body: string;
         bodyBytes: number;
         truncated: boolean;
+        waiting: boolean;
     };
+    type TraceStep = { time: string | null; event: string; group: string | null; broker: string; detail: string };
+    type Traces = Report<{ traces: { id: string; steps: TraceStep[] }[] }>;
     type Messages = Report<{ messages: Message[] }>;
     type Tail = Messages & { positions: Record<string, number[]>; skipped: number };
 

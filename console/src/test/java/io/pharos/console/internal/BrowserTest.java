@@ -140,6 +140,7 @@ class BrowserTest {
         assertThat(page.locator("pre")).hasText("{ \"id\": 9007199254740993 }");
         button("Hex").click();
         assertThat(page.locator("pre")).containsText("000000 7b 22 69 64");
+        assertThat(page.locator(".timeline .badge")).hasText(new String[] {"sent", "stored", "pending"});
         page.locator(".facts a").click();
         assertThat(field("Message ID or offset ID")).isVisible();
         assertThat(page.locator("tr.expandable")).containsText("order-7");

@@ -75,6 +75,10 @@ abstract class GrpcClientCases {
         clients.put("node", peers.node(cluster.endpoint));
     }
 
+    GrpcClient client(String language) {
+        return clients.get(language);
+    }
+
     @AfterAll
     void stop() {
         try (lab;

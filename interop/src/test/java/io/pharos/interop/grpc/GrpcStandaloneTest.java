@@ -1,16 +1,24 @@
 package io.pharos.interop.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.pharos.client.PharosClient;
+import io.pharos.client.message.Message;
+import io.pharos.interop.peer.GrpcClient;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.Standalone;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** The released gRPC clients and the examples against {@code pharos standalone}. */
 class GrpcStandaloneTest extends GrpcClientCases {
     @Override
     Cluster startCluster() {
-        Standalone standalone = lab.standalone("--set", "grpcServerPort=0").awaitGreeting();
+        Standalone standalone = lab.standalone("--set", "grpcServerPort=0", "--set", "traceTopicEnable=true")
+                .awaitGreeting();
         return new Cluster(standalone.nameServer(), List.of(standalone.broker()), standalone.grpc());
     }
 
@@ -18,6 +26,36 @@ class GrpcStandaloneTest extends GrpcClientCases {
     @Override
     List<String> languages() {
         return Boolean.getBoolean("long.runs") ? super.languages() : List.of();
+    }
+
+    @Test
+    void mqadminShowsTheTracesOfGrpcClientsAndOfOurs() {
+        String topic = topic("Traced");
+        GrpcClient grpc = client("java");
+        grpc.send(topic, "from gRPC", "red");
+        Map<String, String> ids = new ConcurrentHashMap<>();
+        try (PharosClient tracing =
+                PharosClient.builder(cluster.nameServer()).messageTrace().connect()) {
+            tracing.producer()
+                    .group("our-producers")
+                    .sendTimeout(TIMEOUT)
+                    .start()
+                    .send(Message.of(topic, "from ours"));
+            var unused = tracing.consumer("our-consumers")
+                    .subscribe(topic)
+                    .listen(message -> ids.put(message.text(), message.messageId()));
+            assertThat(grpc.receive("grpc-consumers", topic, "*", 2)).hasSize(2);
+            await().until(() -> ids.size() == 2);
+        }
+        MqAdmin admin = lab.mqAdmin();
+
+        Map.of("from gRPC", topic, "from ours", "our-producers")
+                .forEach((body, producers) -> await().untilAsserted(() -> assertThat(
+                                admin.run(cluster.nameServer(), "queryMsgTraceById", "-i", ids.get(body))
+                                        .out())
+                        .containsPattern("Pub +" + producers + " +127.0.0.1 .*success")
+                        .containsPattern("Sub +grpc-consumers +127.0.0.1 .*success")
+                        .containsPattern("Sub +our-consumers +127.0.0.1 .*success")));
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
+import io.pharos.protocol.extension.FindWaitingMessages;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -25,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds messages by id, key or store time. A broker that fails is reported; it never counts as "no match". */
+/** Finds messages by id, key or store time; by id and key also those that wait. A broker that fails is reported; it never counts as "no match". */
 public final class MessageFinder {
     private static final int MAX_ID_MATCHES = 64;
     private static final Pattern OFFSET_ID =
@@ -57,12 +59,14 @@ public final class MessageFinder {
         return search(
                 topic,
                 found,
-                (broker, config) -> Stream.concat(
+                (broker, config) -> Stream.of(
                                 atOffset(broker, topic, id),
                                 indexed(
                                         broker,
                                         new QueryMessage(
-                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, false)))
+                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, false)),
+                                waiting(broker, new FindWaitingMessages(topic, id, true)))
+                        .flatMap(records -> records)
                         .filter(record -> id.equals(StoredMessage.idOf(record))
                                 || id.equalsIgnoreCase(StoredMessage.offsetIdOf(record)))
                         .filter(record -> topic.equals(record.topic())
@@ -80,8 +84,10 @@ public final class MessageFinder {
         return search(
                 topic,
                 found,
-                (broker, config) -> indexed(broker, query)
-                        .filter(record -> topic.equals(record.topic()) && hasKey(record, key))
+                (broker, config) -> Stream.concat(
+                                indexed(broker, query).filter(record -> topic.equals(record.topic())),
+                                waiting(broker, new FindWaitingMessages(topic, key, false)))
+                        .filter(record -> hasKey(record, key))
                         .filter(record ->
                                 record.storeMillis() >= range.fromMillis() && record.storeMillis() <= range.toMillis())
                         .forEach(record -> found.offer(broker, record)));
@@ -108,7 +114,26 @@ public final class MessageFinder {
 
     private Partial<List<StoredMessage>> search(
             String topic, OldestMessages found, BiConsumer<BrokerClient, TopicConfig> search) {
-        Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locate(Scope.ALL, topic);
+        return search(new TopicAdmin(client).locate(Scope.ALL, topic), found, search);
+    }
+
+    /** As {@link #byKey} on known brokers, without the messages that wait. */
+    Partial<List<StoredMessage>> queued(
+            Partial<Map<BrokerClient, TopicConfig>> brokers, String topic, String key, int limit) {
+        OldestMessages found = new OldestMessages(limit);
+        QueryMessage query = new QueryMessage(topic, key, limit, 0, Long.MAX_VALUE, "K", null, false);
+        return search(
+                brokers,
+                found,
+                (broker, config) -> indexed(broker, query)
+                        .filter(record -> topic.equals(record.topic()) && hasKey(record, key))
+                        .forEach(record -> found.offer(broker, record)));
+    }
+
+    private Partial<List<StoredMessage>> search(
+            Partial<Map<BrokerClient, TopicConfig>> brokers,
+            OldestMessages found,
+            BiConsumer<BrokerClient, TopicConfig> search) {
         return client.gather(brokers.value().keySet(), broker -> {
                     search.accept(broker, requireNonNull(brokers.value().get(broker)));
                     return broker;
@@ -122,6 +147,18 @@ public final class MessageFinder {
                 .find(broker.ref().address(), query, ResponseCode.QUERY_NOT_FOUND, QueueCursor::records)
                 .orElse(List.of())
                 .stream();
+    }
+
+    /** Apache RocketMQ, an older Pharos and a broker without a key index find none. */
+    private static Stream<MessageRecord> waiting(BrokerClient broker, FindWaitingMessages request) {
+        Command response = broker.call(
+                request,
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                ResponseCode.ILLEGAL_OPERATION,
+                ResponseCode.TOPIC_NOT_EXIST);
+        return response.code() == ResponseCode.SUCCESS
+                ? AdminClient.decode(broker.name(), response.body(), QueueCursor::records).stream()
+                : Stream.empty();
     }
 
     private static Stream<MessageRecord> atOffset(BrokerClient broker, String topic, String id) {
@@ -141,7 +178,7 @@ public final class MessageFinder {
         return keys != null && List.of(keys.split(" ", -1)).contains(key);
     }
 
-    private static void requireText(String idOrKey) {
+    static void requireText(String idOrKey) {
         if (idOrKey.isBlank()) {
             throw AdminException.invalid("the id or key must not be empty");
         }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.client.internal.BodyCodec;
 import io.pharos.protocol.json.Json;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A message for display.
@@ -39,7 +41,15 @@ public record StoredMessage(
         String bodyEncoding,
         String body) {
 
+    private static final Set<String> WAITING_TOPICS =
+            Set.of(DelayLevels.TOPIC, "rmq_sys_pharos_timer", "rmq_sys_wheel_timer", "RMQ_SYS_TRANS_HALF_TOPIC");
+
     private record Body(String encoding, String text) {}
+
+    /** Whether the record is in a system topic of delayed, timed or half messages, so that its position is not its final one. */
+    public boolean isWaiting() {
+        return WAITING_TOPICS.contains(topic);
+    }
 
     static StoredMessage of(String broker, MessageRecord record) {
         Body body = decode(record);

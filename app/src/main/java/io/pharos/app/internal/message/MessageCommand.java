@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code pharos message}. */
 @Command(
         name = "message",
-        description = "Finds messages, and recalls timed ones.",
-        subcommands = {MessageCommand.Find.class, MessageCommand.Recall.class})
+        description = "Finds and traces messages, and recalls timed ones.",
+        subcommands = {MessageCommand.Find.class, TraceCommand.class, MessageCommand.Recall.class})
 public final class MessageCommand extends CommandGroup {
     @Command(name = "recall", description = "Cancels a timed message before it is due.")
     static final class Recall extends ClientCommand {

@@ -20,8 +20,8 @@ final class MessageText {
                     message.id(),
                     message.storeTime(),
                     message.broker(),
-                    message.queueId(),
-                    message.offset(),
+                    message.isWaiting() ? null : message.queueId(),
+                    message.isWaiting() ? "waiting" : message.offset(),
                     message.properties().get(MessageProperties.TAGS),
                     message.properties().get(MessageProperties.KEYS),
                     body.length() > MAX_BODY_CHARS ? body.substring(0, MAX_BODY_CHARS) + "..." : body);

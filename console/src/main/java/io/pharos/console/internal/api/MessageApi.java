@@ -7,6 +7,7 @@ import io.javalin.http.HandlerType;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.admin.internal.message.MessagePreview;
+import io.pharos.admin.internal.message.MessageTracer;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.message.TestSender;
 import io.pharos.admin.internal.message.TopicTail;
@@ -52,6 +53,7 @@ final class MessageApi {
 
     void register(Routes routes) {
         routes.read("/api/topics/{topic}/messages", input -> exclusively(() -> find(input)));
+        routes.read("/api/topics/{topic}/trace", input -> exclusively(() -> trace(input)));
         routes.readByPost("/api/topics/{topic}/tail", input -> exclusively(() -> tail(input)));
         routes.change(HandlerType.POST, "/api/topics/{topic}/messages", this::send);
         routes.read("/api/groups/{group}/dead-letters", input -> exclusively(() -> deadLetters(input)));
@@ -86,6 +88,18 @@ final class MessageApi {
                                 ? finder.byTime(topic, range, limit)
                                 : finder.byKey(topic, key.strip(), range, limit)),
                 MessagePreview::of);
+    }
+
+    private Object trace(Input input) {
+        input.allow("id", "key");
+        if (input.has("id") == input.has("key")) {
+            throw ApiException.invalid("id", "give either id or key");
+        }
+        boolean isId = input.has("id");
+        String sought = input.required(isId ? "id" : "key").strip();
+        return Routes.report(
+                "traces",
+                Input.at("topic", () -> new MessageTracer(reader, null).trace(input.path("topic"), sought, isId)));
     }
 
     private Object tail(Input input) {
@@ -144,7 +158,8 @@ final class MessageApi {
     private static ObjectNode json(MessagePreview preview) {
         return Json.tree(preview.message())
                 .put("bodyBytes", preview.bodyBytes())
-                .put("truncated", preview.truncated());
+                .put("truncated", preview.truncated())
+                .put("waiting", preview.message().isWaiting());
     }
 
     private Object exclusively(Supplier<Object> search) {

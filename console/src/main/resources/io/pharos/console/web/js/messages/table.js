@@ -5,8 +5,10 @@ import { bytes, dateTime, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { withQuery } from "../router.js";
 import { icon } from "../ui/icons.js";
+import { badge } from "../ui/parts.js";
 import { cells, tableHead } from "../ui/table.js";
 import { Body } from "./body.js";
+import { Timeline } from "./timeline.js";
 
 /** The API's default number of messages in a response. */
 export const LIMIT = 50;
@@ -46,6 +48,8 @@ function details(message) {
             el("h3", t("Properties")),
             facts(Object.entries(message.properties)),
         ),
+        // A retry or dead letter is a step in the timeline of its original.
+        h(Timeline, { topic: message.properties.RETRY_TOPIC ?? topic, id: message.id }),
     );
 }
 
@@ -53,7 +57,11 @@ function details(message) {
 const columns = () => [
     { title: t("Stored"), class: "nowrap time", cell: (message) => dateTime(message.storeTime) },
     { title: t("Queue"), class: "nowrap", cell: (message) => `${message.broker} / ${message.queueId}` },
-    { title: t("Offset"), class: "number", cell: (message) => number(message.offset) },
+    {
+        title: t("Offset"),
+        class: "number",
+        cell: (message) => (message.waiting ? badge("info", t("waiting")) : number(message.offset)),
+    },
     { title: t("Tag"), cell: ({ properties }) => (properties.TAGS ? el("span.chip.clip", properties.TAGS) : none()) },
     { title: t("Keys"), cell: ({ properties }) => (properties.KEYS ? el("span.clip", properties.KEYS) : none()) },
     {
