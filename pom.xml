@@ -24,6 +24,7 @@
     <module>client</module>
     <module>grpc</module>
     <module>examples</module>
+    <module>junit</module>
     <module>admin</module>
     <module>console</module>
     <module>app</module>
@@ -72,6 +73,8 @@
     <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <!-- The oldest API that the client supports, and the one that Apache RocketMQ 5.5.0 brings. -->
+    <opentelemetry.version>1.44.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>

@@ -1,0 +1,174 @@
+package io.pharos.junit;
+
+import io.pharos.client.PharosClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/**
+ * Runs a name server and a broker in the test's JVM, on free loopback ports. In a static field they serve the whole class; in
+ * an instance field each test gets new ones. Tests may declare parameters of this type and of {@link PharosClient}.
+ * Thread-safe.
+ *
+ * <pre>{@code
+ * @RegisterExtension
+ * static final PharosExtension PHAROS = new PharosExtension().withTopic("orders");
+ * }</pre>
+ */
+public final class PharosExtension
+        implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
+    private static final int DEFAULT_QUEUES = 4;
+
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final Map<String, Consumer<Servers>> topics = new LinkedHashMap<>();
+    private @Nullable Servers servers;
+
+    /** The outermost class or test that uses the servers. */
+    private @Nullable String owner;
+
+    /** Sets a key of the broker's configuration, before the start. */
+    public synchronized PharosExtension withSetting(String key, String value) {
+        if (servers != null) {
+            throw new IllegalStateException("the broker is running; call withSetting where the extension is declared");
+        }
+        settings.put(key, value);
+        return this;
+    }
+
+    /** As {@link #withTopic(String, int, Map)}, with 4 queues and no attributes. */
+    public PharosExtension withTopic(String name) {
+        return withTopic(name, DEFAULT_QUEUES, Map.of());
+    }
+
+    /**
+     * Creates a topic at the start, or now if the servers are running. It then returns once clients can find the topic.
+     *
+     * @param attributes such as {@code dedup.window}
+     * @throws IllegalArgumentException if the broker refuses it
+     */
+    public synchronized PharosExtension withTopic(String name, int queues, Map<String, String> attributes) {
+        Map<String, String> copy = Map.copyOf(attributes);
+        if (servers == null) {
+            topics.put(name, started -> started.createTopic(name, queues, copy));
+        } else {
+            servers.createTopic(name, queues, copy);
+        }
+        return this;
+    }
+
+    /** The name server's {@code host:port}, for any client. */
+    public String nameServer() {
+        return running().nameServer.address();
+    }
+
+    /** A connected client. It is closed, with its producers and consumers, when the servers stop. */
+    public PharosClient client() {
+        return running().client;
+    }
+
+    /** The time on the broker's clock. */
+    public Instant now() {
+        return Instant.ofEpochMilli(running().clock.wallMillis());
+    }
+
+    /**
+     * Moves the broker's clock forward. Timed and delayed messages, retries, transaction checks and pop leases that become due
+     * follow within about a second. Timeouts and the clocks of clients do not move.
+     */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("the clock cannot go back; pass a positive duration");
+        }
+        running().clock.advance(time);
+    }
+
+    /** Starts on first use, because another extension may need the address before this one's turn. */
+    private synchronized Servers running() {
+        if (servers != null) {
+            return servers;
+        }
+        Servers started = new Servers(settings);
+        try {
+            topics.values().forEach(creation -> creation.accept(started));
+        } catch (RuntimeException failure) {
+            started.close();
+            throw failure;
+        }
+        servers = started;
+        return started;
+    }
+
+    private synchronized void enter(ExtensionContext context) {
+        Servers unused = running();
+        if (owner == null) {
+            owner = context.getUniqueId();
+        }
+    }
+
+    private synchronized boolean isOwner(ExtensionContext context) {
+        return context.getUniqueId().equals(owner);
+    }
+
+    private void leave(ExtensionContext context) {
+        if (isOwner(context)) {
+            stop();
+        }
+    }
+
+    /** Stops the servers and deletes their files. Only a use outside JUnit needs to call it. */
+    public void stop() {
+        Servers stopping;
+        synchronized (this) {
+            stopping = servers;
+        }
+        if (stopping != null) {
+            // Without the lock, because closing waits for listeners, which may use the extension.
+            stopping.close();
+            synchronized (this) {
+                servers = null;
+                owner = null;
+            }
+        }
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        enter(context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        enter(context);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        leave(context);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        leave(context);
+    }
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        Class<?> type = parameter.getParameter().getType();
+        return type == PharosExtension.class || type == PharosClient.class;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == PharosClient.class ? client() : this;
+    }
+}

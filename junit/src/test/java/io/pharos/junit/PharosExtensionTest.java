@@ -1,0 +1,96 @@
+package io.pharos.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.message.Message;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class PharosExtensionTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @RegisterExtension
+    static final PharosExtension SHARED =
+            new PharosExtension().withTopic("retried").withSetting("maxMessageSize", "2000");
+
+    @Test
+    void advanceFiresARetry(PharosClient client) throws InterruptedException {
+        BlockingQueue<Integer> attempts = new LinkedBlockingQueue<>();
+        var unused = client.consumer("workers")
+                .subscribe("retried")
+                .retryDelayLevel(18)
+                .listen(message -> {
+                    attempts.add(message.retries());
+                    if (message.retries() == 0) {
+                        throw new IOException("the first attempt fails");
+                    }
+                });
+        client.producer().start().send(Message.of("retried", "x"));
+        assertThat(attempts.poll(1, TimeUnit.MINUTES)).isZero();
+
+        // The consumer sends the message back in the background.
+        Integer second = null;
+        for (int i = 0; i < 30 && second == null; i++) {
+            SHARED.advance(Duration.ofHours(2));
+            second = attempts.poll(2, TimeUnit.SECONDS);
+        }
+
+        assertThat(second).isEqualTo(1);
+    }
+
+    @Test
+    void advanceEndsAPopLease(PharosExtension pharos) {
+        pharos.withTopic("popped").client().producer().start().send(Message.of("popped", "x"));
+        PopConsumer consumer =
+                pharos.client().consumer("poppers").subscribe("popped").startPopping();
+        assertThat(consumer.receive(1, Duration.ofHours(1), TIMEOUT)).hasSize(1);
+        Instant before = pharos.now();
+
+        pharos.advance(Duration.ofHours(1));
+
+        assertThat(pharos.now()).isAfterOrEqualTo(before.plus(Duration.ofHours(1)));
+        assertThat(consumer.receive(1, Duration.ofHours(1), TIMEOUT)).hasSize(1);
+    }
+
+    @Test
+    void settingsApplyAndMistakesAreExplained() {
+        assertThatThrownBy(() -> SHARED.client().producer().start().send(Message.of("retried", new byte[3_000])))
+                .hasMessageContaining("maxMessageSize is 2000");
+        assertThatThrownBy(() -> SHARED.withSetting("traceOn", "false")).hasMessageContaining("the broker is running");
+        assertThatThrownBy(() -> SHARED.withTopic("not valid")).hasMessageContaining("was not created");
+        assertThatThrownBy(() -> SHARED.advance(Duration.ofSeconds(-1))).hasMessageContaining("cannot go back");
+        assertThatThrownBy(() ->
+                        new PharosExtension().withSetting("listenPort", "many").nameServer())
+                .hasMessageContaining("listenPort");
+    }
+
+    @Nested
+    class InAnInstanceField {
+        @RegisterExtension
+        final PharosExtension own = new PharosExtension().withTopic("fresh", 1, Map.of());
+
+        @RepeatedTest(2)
+        void eachTestHasAnEmptyBroker() {
+            assertThat(own.client()
+                            .producer()
+                            .start()
+                            .send(Message.of("fresh", "x"))
+                            .queueOffset())
+                    .isZero();
+            assertThat(SHARED.client().queues("retried")).hasSize(4);
+            assertThat(own.nameServer()).isNotEqualTo(SHARED.nameServer());
+        }
+    }
+}
