@@ -9,6 +9,7 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Network;
 import io.pharos.client.internal.RouteCache;
+import io.pharos.client.internal.tracing.BothObservers;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.client.route.WatcherSettings;
@@ -36,6 +37,7 @@ public final class ClientBuilder {
     private @Nullable TlsClientConfig tls;
     private @Nullable Credential credential;
     private @Nullable String traceTopic;
+    private @Nullable OpenTelemetryTracing tracing;
 
     ClientBuilder(String addresses) {
         nameServers = Stream.of(addresses.split("[;,]", -1))
@@ -117,6 +119,12 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Makes OpenTelemetry spans for sends and deliveries, and carries their context in message properties. */
+    public ClientBuilder tracing(OpenTelemetryTracing value) {
+        tracing = value;
+        return this;
+    }
+
     /** Creates the client. Connections are opened on first use. */
     public PharosClient connect() {
         EventLoop timer = new EventLoop("pharos-timer");
@@ -148,6 +156,7 @@ public final class ClientBuilder {
                                     new Children()),
                             prefix,
                             traceTopic);
+            Observer records = traces == null ? Observer.NONE : traces;
             return new PharosClient(
                     new ClientContext(
                             name,
@@ -162,7 +171,7 @@ public final class ClientBuilder {
                     routes,
                     timer,
                     traces,
-                    traces == null ? Observer.NONE : traces);
+                    tracing == null ? records : new BothObservers(tracing.observer(prefix), records));
         } catch (RuntimeException failure) {
             timer.close();
             throw failure;
