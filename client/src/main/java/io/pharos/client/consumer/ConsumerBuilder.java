@@ -38,6 +38,7 @@ public final class ConsumerBuilder {
     private int threads = 16;
     private int prefetchBytes = 32 << 20;
     private int retryDelayLevel;
+    private @Nullable Duration listenerTimeout;
     private Duration localRetryDelay = Duration.ofSeconds(1);
     private Duration closeTimeout = Duration.ofSeconds(30);
 
@@ -155,6 +156,15 @@ public final class ConsumerBuilder {
         return this;
     }
 
+    /**
+     * Interrupts a listener call that takes longer, and has its message retried. An ordered listener's queue still waits until
+     * the call returns. By default there is no limit.
+     */
+    public ConsumerBuilder listenerTimeout(Duration value) {
+        listenerTimeout = Arguments.duration("listenerTimeout", value);
+        return this;
+    }
+
     /** Starts a consumer that calls the listener from several threads, in no particular order. */
     public PushConsumer listen(MessageListener listener) {
         return push(ConsumerSettings.Mode.CONCURRENT, DEFAULT_RETRIES, listener);
@@ -167,6 +177,7 @@ public final class ConsumerBuilder {
 
     /** Starts a consumer that the application polls. Without a subscription, use {@link PollConsumer#assign}. */
     public PollConsumer startPolling() {
+        requireNoListenerTimeout();
         PollConsumer consumer = new PollConsumer(join(ConsumerSettings.Mode.POLL), observer);
         context.children().addConsumer(consumer, consumer::close);
         return consumer;
@@ -182,7 +193,12 @@ public final class ConsumerBuilder {
         return pop(ConsumerSettings.Mode.ORDERED);
     }
 
+    private void requireNoListenerTimeout() {
+        Arguments.require(listenerTimeout == null, "this consumer has no listener; remove listenerTimeout");
+    }
+
     private PopConsumer pop(ConsumerSettings.Mode mode) {
+        requireNoListenerTimeout();
         context.children().checkOpen();
         Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
         Arguments.require(!broadcast, "a pop consumer cannot broadcast; give each consumer its own group");
@@ -206,7 +222,7 @@ public final class ConsumerBuilder {
         Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");
         Retries.Policy policy =
                 new Retries.Policy(maxRetries == null ? defaultRetries : maxRetries, retryDelayLevel, localRetryDelay);
-        PushConsumer consumer = new PushConsumer(join(mode), policy, listener, threads, observer);
+        PushConsumer consumer = new PushConsumer(join(mode), policy, listener, threads, listenerTimeout, observer);
         context.children().addConsumer(consumer, consumer::close);
         consumer.start();
         return consumer;

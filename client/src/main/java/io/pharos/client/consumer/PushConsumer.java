@@ -1,13 +1,17 @@
 package io.pharos.client.consumer;
 
+import io.pharos.base.Scheduler;
 import io.pharos.client.error.ClientInterruptedException;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,30 +19,99 @@ import org.slf4j.LoggerFactory;
 public final class PushConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PushConsumer.class);
 
+    private static final Duration WATCHDOG_PERIOD = Duration.ofMillis(100);
+
     private final GroupMember member;
     private final ConsumerContext context;
     private final Observer observer;
     private final Retries retries;
     private final MessageListener listener;
-    private final List<Thread> workers = new ArrayList<>();
+    private final int threads;
+    private final @Nullable Duration timeout;
     private final LogLimiter listenerFailures;
 
-    PushConsumer(GroupMember member, Retries.Policy policy, MessageListener listener, int threads, Observer observer) {
-        this.observer = observer;
+    /** Includes those that are stuck in an abandoned call. Changed under the guard. */
+    private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+
+    private volatile Scheduler.Cancellation watchdog = () -> {};
+    private int started;
+
+    /** A listener thread. Its fields are guarded by the consumer's guard. */
+    private final class Worker {
+        final Thread thread = new Thread(() -> work(this), "pharos-listener-" + context.groupName() + "-" + started++);
+
+        /** The call whose outcome is still open. */
+        @Nullable
+        Delivery delivery;
+
+        long sinceNanos;
+        volatile boolean timedOut;
+
+        /** Whether another thread has taken its place, so that it ends with its call. */
+        boolean replaced;
+    }
+
+    PushConsumer(
+            GroupMember member,
+            Retries.Policy policy,
+            MessageListener listener,
+            int threads,
+            @Nullable Duration timeout,
+            Observer observer) {
         this.member = member;
         this.listener = listener;
+        this.threads = threads;
+        this.timeout = timeout;
+        this.observer = observer;
         context = member.context;
         retries = new Retries(context, member.assignment, policy);
         listenerFailures = new LogLimiter(context.client.clock(), "listener failures", Duration.ofSeconds(10), 10);
-        for (int i = 0; i < threads; i++) {
-            Thread worker = new Thread(this::work, "pharos-listener-" + context.groupName() + "-" + i);
-            worker.setDaemon(false);
-            workers.add(worker);
-        }
     }
 
     void start() {
-        workers.forEach(Thread::start);
+        context.guard.run(() -> {
+            for (int i = 0; i < threads; i++) {
+                startWorker();
+            }
+        });
+        if (timeout != null) {
+            long timeoutNanos = timeout.toNanos();
+            watchdog = context.guard.every(WATCHDOG_PERIOD, () -> expire(timeoutNanos));
+        }
+    }
+
+    private void startWorker() {
+        Worker worker = new Worker();
+        workers.add(worker);
+        worker.thread.setDaemon(false);
+        worker.thread.start();
+    }
+
+    private void expire(long timeoutNanos) {
+        long now = context.nowNanos();
+        for (Worker worker : List.copyOf(workers)) {
+            Delivery delivery = worker.delivery;
+            if (delivery != null && !worker.timedOut && now - worker.sinceNanos >= timeoutNanos) {
+                abandon(worker, delivery);
+            }
+        }
+    }
+
+    private void abandon(Worker worker, Delivery delivery) {
+        worker.timedOut = true;
+        worker.thread.interrupt();
+        if (listenerFailures.allows()) {
+            LOG.warn("listener timed out group=[{}] message=[{}]", context.settings.group(), delivery.message());
+        }
+        // An ordered queue must not have two calls at once, so its retry waits for this one.
+        if (context.settings.mode() != ConsumerSettings.Mode.ORDERED) {
+            worker.delivery = null;
+            retries.failed(delivery);
+        }
+        if (workers.size() < 2 * threads && !member.inbox.isClosed()) {
+            worker.replaced = true;
+            startWorker();
+        }
     }
 
     /** The id under which brokers list this member. */
@@ -57,30 +130,43 @@ public final class PushConsumer implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (workers.contains(Thread.currentThread())) {
+        if (workers.stream().anyMatch(worker -> worker.thread.equals(Thread.currentThread()))) {
             context.guard.run(member.inbox::close);
             new Thread(this::close, "pharos-consumer-close").start();
             return;
         }
         member.close();
-        workers.forEach(Thread::interrupt);
+        watchdog.cancel();
+        workers.forEach(worker -> worker.thread.interrupt());
         context.client.children().remove(this);
     }
 
-    private void work() {
-        Optional<Delivery> next = context.guard.get(this::take);
+    private void work(Worker worker) {
+        Optional<Delivery> next = context.guard.get(() -> next(worker));
         while (next.isPresent()) {
-            Delivery delivery = next.get();
-            boolean success = deliver(delivery.message());
+            boolean success = deliver(next.get().message(), worker);
             next = context.guard.get(() -> {
-                if (success) {
+                Delivery delivery = worker.delivery;
+                worker.delivery = null;
+                if (delivery != null && success && !worker.timedOut) {
                     retries.acknowledge(delivery);
-                } else {
+                } else if (delivery != null) {
                     retries.failed(delivery);
                 }
-                return take();
+                return next(worker);
             });
         }
+    }
+
+    private Optional<Delivery> next(Worker worker) {
+        Optional<Delivery> next = worker.replaced ? Optional.empty() : take();
+        worker.delivery = next.orElse(null);
+        worker.timedOut = false;
+        worker.sinceNanos = timeout == null ? 0 : context.nowNanos();
+        if (worker.replaced) {
+            workers.remove(worker);
+        }
+        return next;
     }
 
     /** Waits for a message; empty once the consumer is closed. */
@@ -103,14 +189,14 @@ public final class PushConsumer implements AutoCloseable {
         return Optional.of(delivery);
     }
 
-    private boolean deliver(PulledMessage message) {
+    private boolean deliver(PulledMessage message, Worker worker) {
         long start = context.nowNanos();
         Observer.Processing observed = observer.processing(context.settings.group(), message);
         boolean success = false;
         try {
             listener.onMessage(message);
-            success = true;
-            observed.ended(null);
+            success = !worker.timedOut;
+            observed.ended(success ? null : new TimeoutException("the listener timed out"));
         } catch (Throwable failure) {
             observed.ended(failure);
             if (listenerFailures.allows()) {
