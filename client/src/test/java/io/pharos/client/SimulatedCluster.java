@@ -102,7 +102,16 @@ public final class SimulatedCluster implements Routes, Rpc {
     @Override
     public Scheduler.Cancellation watch(String topic, Consumer<Route> listener) {
         watchers.put(topic, listener);
-        return scheduler.schedule(Duration.ZERO, () -> listener.accept(routes.getOrDefault(topic, Route.MISSING)));
+        Scheduler.Cancellation first =
+                scheduler.schedule(Duration.ZERO, () -> listener.accept(routes.getOrDefault(topic, Route.MISSING)));
+        return () -> {
+            first.cancel();
+            watchers.remove(topic, listener);
+        };
+    }
+
+    public boolean isWatched(String topic) {
+        return watchers.containsKey(topic);
     }
 
     @Override

@@ -33,6 +33,10 @@ public final class Heartbeats {
     private static final class Peer {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         boolean registered;
+
+        /** Whether its last heartbeat has failed. */
+        boolean hasFailed;
+
         long sentNanos;
     }
 
@@ -77,6 +81,7 @@ public final class Heartbeats {
         guard.when(
                 peer.last,
                 response -> {
+                    peer.hasFailed = false;
                     if (!peer.registered && !stopped) {
                         peer.registered = true;
                         onRegistered.run();
@@ -84,8 +89,19 @@ public final class Heartbeats {
                 },
                 failure -> {
                     peer.registered = false;
+                    peer.hasFailed = true;
                     onFailure.accept(failure);
                 });
+    }
+
+    /** Completes once the first heartbeats to some brokers have ended, however they end. */
+    public CompletableFuture<?> firstSent(Set<String> addresses) {
+        return Futures.all(addresses.stream()
+                        .map(peers::get)
+                        .filter(peer -> peer != null && !peer.registered && !peer.hasFailed)
+                        .map(peer -> peer.last)
+                        .toList())
+                .exceptionally(failure -> null);
     }
 
     public boolean isRegistered(String address) {

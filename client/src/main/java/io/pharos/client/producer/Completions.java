@@ -2,8 +2,10 @@ package io.pharos.client.producer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Completes the futures of sends, keeping application callbacks off the network thread. Thread-safe. */
@@ -30,6 +32,21 @@ final class Completions {
         if (!asynchronous.isEmpty()) {
             callbacks.execute(() -> buffer.complete(asynchronous));
         }
+    }
+
+    /** The same result, completed on the callback thread. */
+    <T> CompletableFuture<T> onCallbackThread(CompletableFuture<T> result) {
+        CompletableFuture<T> handed = new CompletableFuture<>();
+        var unused = result.whenComplete((value, failure) -> {
+            Runnable completion =
+                    failure == null ? () -> handed.complete(value) : () -> handed.completeExceptionally(failure);
+            try {
+                callbacks.execute(completion);
+            } catch (RejectedExecutionException closed) {
+                completion.run();
+            }
+        });
+        return handed;
     }
 
     boolean isCallbackThread() {

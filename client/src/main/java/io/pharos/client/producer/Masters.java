@@ -17,37 +17,64 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tracks the masters of some topics, also those that accept no more sends. Thread-safe. */
 final class Masters {
     private final ClientContext context;
-    private final Map<String, CompletableFuture<Route>> routes = new ConcurrentHashMap<>();
-    private final Map<String, Scheduler.Cancellation> watches = new ConcurrentHashMap<>();
+    private final Map<String, Tracked> topics = new ConcurrentHashMap<>();
+
+    private final class Tracked {
+        final CompletableFuture<Route> first = new CompletableFuture<>();
+        final Scheduler.Cancellation watch;
+        volatile CompletableFuture<Route> route = first;
+        volatile long usedNanos;
+        volatile boolean isKept;
+
+        Tracked(String topic) {
+            watch = context.routes().watch(topic, update -> {
+                route = CompletableFuture.completedFuture(update);
+                first.complete(update);
+            });
+        }
+    }
 
     Masters(ClientContext context) {
         this.context = context;
     }
 
-    /** Starts tracking a topic, by its name on the wire. Returns its current or first route. */
-    CompletableFuture<Route> watch(String topic) {
-        CompletableFuture<Route> first = new CompletableFuture<>();
-        CompletableFuture<Route> known = routes.putIfAbsent(topic, first);
-        if (known != null) {
-            return known;
-        }
-        watches.put(topic, context.routes().watch(topic, route -> {
-            routes.put(topic, CompletableFuture.completedFuture(route));
-            first.complete(route);
-        }));
-        return first;
+    /** Tracks a topic until the close, by its name on the wire. */
+    synchronized void keep(String topic) {
+        use(topic).isKept = true;
     }
 
-    /** The address of a broker's master. Fails with a {@link PharosException}. */
-    CompletableFuture<String> find(String topic, String brokerName) {
-        CompletableFuture<Route> route = watch(topic).copy();
+    private synchronized Tracked use(String topic) {
+        Tracked tracked = topics.computeIfAbsent(topic, Tracked::new);
+        tracked.usedNanos = context.clock().monotonicNanos();
+        return tracked;
+    }
+
+    /** Stops tracking the topics that were last used before a time. */
+    synchronized void releaseUnusedSince(long nanos) {
+        topics.values().removeIf(tracked -> {
+            boolean isUnused = !tracked.isKept && tracked.usedNanos - nanos < 0;
+            if (isUnused) {
+                tracked.watch.cancel();
+            }
+            return isUnused;
+        });
+    }
+
+    /** A topic's current or first route, which is tracked for a while. Fails with a {@link PharosException}. */
+    CompletableFuture<Route> route(String topic) {
+        CompletableFuture<Route> route = use(topic).route.copy();
         if (!route.isDone()) {
             Scheduler.Cancellation unused = context.scheduler()
                     .schedule(
                             context.startTimeout(),
                             () -> route.completeExceptionally(context.routes().unreachable()));
         }
-        return route.thenApply(current -> {
+        return route;
+    }
+
+    /** The address of a broker's master. Fails with a {@link PharosException}. */
+    CompletableFuture<String> find(String topic, String brokerName) {
+        return route(topic).thenApply(current -> {
             String master = current.master(brokerName);
             if (master == null) {
                 context.routes().refresh(topic);
@@ -62,15 +89,15 @@ final class Masters {
 
     /** The address of a broker's master as far as it is known now. */
     Optional<String> known(String topic, String brokerName) {
-        CompletableFuture<Route> route = routes.get(topic);
+        Tracked tracked = topics.get(topic);
         return Optional.ofNullable(
-                route == null ? null : route.getNow(Route.MISSING).master(brokerName));
+                tracked == null ? null : tracked.route.getNow(Route.MISSING).master(brokerName));
     }
 
     Set<String> addresses() {
         Set<String> addresses = new HashSet<>();
-        for (CompletableFuture<Route> future : routes.values()) {
-            Route route = future.getNow(Route.MISSING);
+        for (Tracked tracked : topics.values()) {
+            Route route = tracked.route.getNow(Route.MISSING);
             route.brokers().keySet().stream()
                     .map(route::master)
                     .filter(Objects::nonNull)
@@ -80,6 +107,6 @@ final class Masters {
     }
 
     void close() {
-        watches.values().forEach(Scheduler.Cancellation::cancel);
+        topics.values().forEach(tracked -> tracked.watch.cancel());
     }
 }

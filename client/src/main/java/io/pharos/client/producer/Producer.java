@@ -8,20 +8,25 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Guard;
 import io.pharos.client.internal.Heartbeats;
+import io.pharos.client.internal.Route;
 import io.pharos.client.internal.Rpc;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.RecallHandle;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +47,9 @@ import org.slf4j.LoggerFactory;
 public final class Producer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
+    /** A topic that is not used for this long has its route released. */
+    private static final Duration ROUTE_IDLE_TIME = Duration.ofMinutes(5);
+
     private final Map<String, TopicSender> topics = new ConcurrentHashMap<>();
     private final ClientContext context;
     private final Observer observer;
@@ -55,6 +63,8 @@ public final class Producer implements AutoCloseable {
     private final Scheduler.Cancellation heartbeatTimer;
     private final LogLimiter oneWayFailures;
     private final Masters masters;
+    private final Requests requests;
+    private final Scheduler.Cancellation releaseTimer;
     private final @Nullable TransactionChecks checks;
 
     Producer(
@@ -73,17 +83,21 @@ public final class Producer implements AutoCloseable {
         heartbeatGuard = new Guard(context.scheduler());
         masters = new Masters(context);
         checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters, observer);
+        String clientId = context.newClientId();
+        requests = new Requests(context.scheduler(), clientId);
         RequestTable.Builder handlers = RequestTable.builder();
+        requests.enter(handlers);
         if (checks != null) {
             checks.enter(handlers, this::rpc);
         }
         rpc = context.network().open("pharos-producer", handlers.build(), this::disconnected);
         checkedTopics.forEach(this::track);
-        HeartBeatBody body = new HeartBeatBody(
-                context.newClientId(), new TreeSet<>(Set.of(settings.group())), new TreeMap<>(), 0, false);
+        HeartBeatBody body =
+                new HeartBeatBody(clientId, new TreeSet<>(Set.of(settings.group())), new TreeMap<>(), 0, false);
         heartbeats = new Heartbeats(
                 context, heartbeatGuard, rpc, body, () -> {}, failure -> LOG.debug("heartbeat failed", failure));
         heartbeatTimer = heartbeatGuard.every(Duration.ofSeconds(1), this::sendHeartbeats);
+        releaseTimer = context.scheduler().every(ROUTE_IDLE_TIME.dividedBy(5), this::releaseRoutes);
     }
 
     /**
@@ -182,6 +196,103 @@ public final class Producer implements AutoCloseable {
                 .thenApply(response -> parsed.uniqueKey()));
     }
 
+    /**
+     * Sends a message and waits for a consumer's {@link #reply}. Either side may use Apache RocketMQ's client. The topic must
+     * exist.
+     *
+     * @throws ReplyTimeoutException if no reply arrives within the timeout
+     * @throws PharosException as {@link #send}
+     */
+    public ReceivedMessage request(Message message, Duration timeout) {
+        return Futures.join(startRequest(message, timeout));
+    }
+
+    /**
+     * As {@link #request}, with a future like that of {@link #sendAsync}. The first request to a topic blocks until its brokers
+     * know this producer.
+     */
+    public CompletableFuture<ReceivedMessage> requestAsync(Message message, Duration timeout) {
+        try {
+            return completions.onCallbackThread(startRequest(message, timeout));
+        } catch (PharosException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    private CompletableFuture<ReceivedMessage> startRequest(Message message, Duration timeout) {
+        buffer.checkOpen();
+        Duration limit = Arguments.duration("timeout", timeout);
+        long began = context.clock().monotonicNanos();
+        registerForReplies(Arguments.topic(context.namespace().wrap(message.topic())));
+        Requests.Pending request =
+                requests.open(message, limit, Duration.ofNanos(context.clock().monotonicNanos() - began));
+        try {
+            var unused = submit(request.message(), true).exceptionally(failure -> {
+                request.reply().completeExceptionally(failure);
+                return null;
+            });
+        } catch (RuntimeException rejected) {
+            request.reply().completeExceptionally(rejected);
+            throw rejected;
+        }
+        return request.reply();
+    }
+
+    /** A broker finds a requester by its heartbeat. Apache RocketMQ's client replies through any broker of the cluster. */
+    private void registerForReplies(String topic) {
+        Route route = Futures.join(masters.route(topic));
+        PharosException problem = route.problem(topic);
+        if (problem != null) {
+            context.routes().refresh(topic);
+            throw problem;
+        }
+        Set<String> addresses = new HashSet<>(route.addresses());
+        route.brokers().values().stream()
+                .map(broker -> Requests.replyTopic(broker.cluster()))
+                .distinct()
+                .forEach(replies ->
+                        addresses.addAll(Futures.join(masters.route(replies)).addresses()));
+        Futures.join(heartbeatGuard.get(() -> {
+            sendHeartbeats();
+            return heartbeats.firstSent(addresses);
+        }));
+    }
+
+    /** As {@link #reply(ReceivedMessage, byte[])}, with a UTF-8 body. */
+    public void reply(ReceivedMessage request, String body) {
+        reply(request, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Answers a {@link #request} through the broker that delivered it, and waits until the requester has the reply.
+     *
+     * @throws PharosException if the message is no request, or the requester is gone
+     */
+    public void reply(ReceivedMessage request, byte[] body) {
+        buffer.checkOpen();
+        Message reply = Requests.replyTo(request, body);
+        EncodedMessage encoded = encoder.encode(reply, false);
+        SendMessage send = new SendMessage(
+                SendMessage.Form.REPLY_SHORT,
+                settings.group(),
+                reply.topic(),
+                Batch.TEMPLATE_TOPIC,
+                1,
+                0,
+                encoded.sysFlag(),
+                encoded.bornMillis(),
+                0,
+                StandardCharsets.UTF_8.decode(encoded.properties().duplicate()).toString(),
+                0,
+                false,
+                null,
+                false,
+                encoded.body());
+        Command unused =
+                Futures.join(masters.find(reply.topic(), request.queue().brokerName())
+                        .thenCompose(address -> rpc.callChecked(address, send, settings.sendTimeout())));
+    }
+
     /** Waits until every earlier send has succeeded or failed, and its callbacks have run. */
     public void flush() {
         checkNotInCallback();
@@ -203,6 +314,8 @@ public final class Producer implements AutoCloseable {
             }
             buffer.flush().join();
             heartbeatTimer.cancel();
+            releaseTimer.cancel();
+            requests.close();
             topics.values().forEach(TopicSender::close);
             heartbeatGuard.get(heartbeats::stop).join();
             masters.close();
@@ -222,7 +335,7 @@ public final class Producer implements AutoCloseable {
     /** Keeps the producer registered at the topic's masters, so that they can send checks. */
     private void track(String topic) {
         buffer.checkOpen();
-        CompletableFuture<?> unused = masters.watch(context.namespace().wrap(topic));
+        masters.keep(context.namespace().wrap(topic));
     }
 
     private CompletableFuture<SendReceipt> submit(Message message, boolean synchronous) {
@@ -239,9 +352,14 @@ public final class Producer implements AutoCloseable {
                     context.clock().monotonicNanos(),
                     synchronous);
             send.observed = observed;
+            // Brokers name their cluster, which a reply needs, only in a message that is sent alone.
+            send.solo |= Requests.isRequest(message);
             TopicSender sender = senderOf(message.topic());
             buffer.acquire(send, completions.isCallbackThread() ? 0 : timeoutNanos);
-            sender.add(send);
+            while (!sender.add(send)) {
+                topics.remove(message.topic(), sender);
+                sender = senderOf(message.topic());
+            }
             return send;
         } catch (RuntimeException rejected) {
             if (observed != null) {
@@ -259,6 +377,19 @@ public final class Producer implements AutoCloseable {
         return known != null
                 ? known
                 : topics.computeIfAbsent(topic, name -> new TopicSender(name, context, settings, rpc, completions));
+    }
+
+    private void releaseRoutes() {
+        long since = context.clock().monotonicNanos() - ROUTE_IDLE_TIME.toNanos();
+        // The heartbeats to these brokers keep the way open for replies.
+        if (requests.isEmpty()) {
+            masters.releaseUnusedSince(since);
+        }
+        topics.forEach((topic, sender) -> {
+            if (sender.releaseIfUnusedSince(since)) {
+                topics.remove(topic, sender);
+            }
+        });
     }
 
     private void sendHeartbeats() {

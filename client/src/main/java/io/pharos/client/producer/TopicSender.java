@@ -68,6 +68,8 @@ final class TopicSender {
     private @Nullable Boolean isDeduplicated;
 
     private boolean isAskingForWindow;
+    private boolean isReleased;
+    private long usedNanos;
     private boolean ticking;
     private int pending;
 
@@ -80,10 +82,16 @@ final class TopicSender {
         wireTopic = Arguments.topic(context.namespace().wrap(topic));
         guard = new Guard(context.scheduler());
         creation = new TopicCreation(wireTopic);
+        usedNanos = context.clock().monotonicNanos();
     }
 
-    void add(PendingSend send) {
-        guard.run(() -> {
+    /** False if the sender was released, so that the message needs a new one. */
+    boolean add(PendingSend send) {
+        return guard.get(() -> {
+            if (isReleased) {
+                return false;
+            }
+            usedNanos = send.startNanos;
             if (watches.isEmpty()) {
                 watch(wireTopic, this::routeChanged);
             }
@@ -99,6 +107,18 @@ final class TopicSender {
                 dispatchUnordered(send.startNanos);
             }
             scheduleTick();
+            return true;
+        });
+    }
+
+    /** Stops watching the route if the last send began before a time, and has ended. Returns whether it has. */
+    boolean releaseIfUnusedSince(long nanos) {
+        return guard.get(() -> {
+            if (pending == 0 && inFlight.isEmpty() && usedNanos - nanos < 0) {
+                isReleased = true;
+                watches.forEach(Scheduler.Cancellation::cancel);
+            }
+            return isReleased;
         });
     }
 

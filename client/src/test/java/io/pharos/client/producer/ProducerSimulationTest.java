@@ -71,6 +71,36 @@ class ProducerSimulationTest {
     }
 
     @Test
+    void routeOfAnUnusedTopicIsReleasedAndFetchedAgain() {
+        cluster.route(Map.of("a", 6));
+        cluster.brokers = call -> call.respond(STORED);
+        for (int minute = 0; minute < 10; minute += 4) {
+            assertThat(brokerOf(send(PLAIN))).isEqualTo("a");
+            cluster.advanceMillis(240_000);
+            assertThat(cluster.isWatched("T")).isTrue();
+        }
+
+        cluster.advanceMillis(120_000);
+        assertThat(cluster.isWatched("T")).isFalse();
+        cluster.route(Map.of("b", 6));
+
+        assertThat(brokerOf(send(PLAIN))).isEqualTo("b");
+    }
+
+    @Test
+    void transactionalProducerKeepsItsRoutesForChecks() {
+        cluster.route(Map.of("a", 6));
+        new ProducerBuilder(cluster.context())
+                .group("g")
+                .transactionChecker(message -> TransactionChecker.Outcome.UNKNOWN, "T")
+                .start();
+
+        cluster.advanceMillis(600_000);
+
+        assertThat(cluster.isWatched("T")).isTrue();
+    }
+
+    @Test
     void rotatesOverWritableQueuesOnly() {
         cluster.route(Map.of("a", 6, "b", 4, "c", 6));
         cluster.brokers = call -> call.respond(STORED);

@@ -1,0 +1,100 @@
+package io.pharos.client.producer;
+
+import io.pharos.client.error.CorruptMessageException;
+import io.pharos.client.internal.BodyCodec;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.broker.PushReply;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+/** A reply, which a broker pushes to the requester. It has no position in a queue. */
+final class ReplyMessage implements ReceivedMessage {
+    private final MessageQueue queue;
+    private final Map<String, String> properties;
+    private final byte[] stored;
+    private final int sysFlag;
+    private final long bornMillis;
+    private final long storeMillis;
+
+    /** Copies the body, which is a view of a network buffer. */
+    ReplyMessage(PushReply push) {
+        SendMessage reply = push.reply();
+        queue = new MessageQueue(reply.topic(), push.storeHost(), reply.queueId());
+        properties = Collections.unmodifiableMap(MessageProperties.parse(reply.properties()));
+        stored = new byte[reply.body().remaining()];
+        reply.body().duplicate().get(stored);
+        sysFlag = reply.sysFlag();
+        bornMillis = reply.bornMillis();
+        storeMillis = push.storeMillis();
+    }
+
+    @Override
+    public String topic() {
+        return queue.topic();
+    }
+
+    @Override
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    @Override
+    public long queueOffset() {
+        return -1;
+    }
+
+    @Override
+    public String messageId() {
+        return properties.getOrDefault(MessageProperties.UNIQUE_KEY, "");
+    }
+
+    @Override
+    public byte[] body() {
+        try {
+            return (sysFlag & SysFlag.COMPRESSED) == 0 ? stored.clone() : BodyCodec.decompress(sysFlag, stored);
+        } catch (IOException corrupt) {
+            throw new CorruptMessageException(
+                    "the body of a reply cannot be decompressed: " + corrupt.getMessage()
+                            + "; check its sender. storedBody() has the raw bytes",
+                    corrupt);
+        }
+    }
+
+    @Override
+    public ByteBuffer storedBody() {
+        return ByteBuffer.wrap(stored).asReadOnlyBuffer();
+    }
+
+    @Override
+    public Optional<String> property(String name) {
+        return Optional.ofNullable(properties.get(name));
+    }
+
+    @Override
+    public Map<String, String> allProperties() {
+        return properties;
+    }
+
+    @Override
+    public int retries() {
+        return 0;
+    }
+
+    @Override
+    public Instant bornTime() {
+        return Instant.ofEpochMilli(bornMillis);
+    }
+
+    @Override
+    public Instant storeTime() {
+        return Instant.ofEpochMilli(storeMillis);
+    }
+}
