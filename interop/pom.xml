@@ -151,6 +151,30 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-junit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry.instrumentation</groupId>
+      <artifactId>opentelemetry-rocketmq-client-4.8</artifactId>
+      <version>2.10.0-alpha</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The Spring starter needs it beside Jackson. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Must be last: it bundles its own copies of the API's classes and of the compression libraries. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>

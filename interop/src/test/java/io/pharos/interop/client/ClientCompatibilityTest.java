@@ -3,6 +3,11 @@ package io.pharos.interop.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.message.MessageTrace;
+import io.pharos.admin.internal.message.MessageTracer;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.base.Clock;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.PushConsumer;
@@ -114,6 +119,39 @@ class ClientCompatibilityTest {
         return apacheConsumers.consumed(name).stream()
                 .map(Receiver.Consumed::body)
                 .toList();
+    }
+
+    @Test
+    void requestsAndRepliesCrossBetweenTheClients() {
+        String toApache = topic("AskApache", 1);
+        String toOurs = topic("AskOurs", 1);
+        apacheConsumers.start("answering", "answering", "apache-repliers", toApache);
+        apacheConsumers.reply("answering");
+        var unused = client.consumer("our-repliers")
+                .subscribe(toOurs)
+                .listen(request -> producer.reply(request, "re: " + request.text()));
+
+        assertThat(producer.request(Message.of(toApache, "1"), Duration.ofMinutes(1))
+                        .text())
+                .isEqualTo("re: 1");
+        assertThat(apacheProducer.ask(toOurs, "2", 30_000)).isEqualTo("re: 2");
+        apacheConsumers.stop("answering");
+    }
+
+    @Test
+    void traceShowsWhatEachKindOfBrokerKnows() {
+        String topic = topic("Traced", 1);
+        String id = producer.send(Message.of(topic, "x")).messageId();
+
+        try (AdminClient tools = new AdminClient(
+                new AdminConfig(List.of(nameServer), Duration.ofMinutes(1), null, null), Clock.system())) {
+            await().untilAsserted(() -> assertThat(new MessageTracer(tools, null)
+                            .trace(topic, id, true)
+                            .value())
+                    .flatExtracting(MessageTrace::steps)
+                    .extracting(MessageTrace.Step::event)
+                    .containsExactly("sent", "stored", kind == Broker.Kind.PHAROS ? "pending" : "unknown"));
+        }
     }
 
     @Test

@@ -25,7 +25,9 @@ class ExamplesTest {
     void examplesPrintWhatTheySentAndExit() throws Exception {
         String classPath =
                 Files.readString(Path.of("../examples/target/classpath.txt")) + ":../examples/target/classes";
-        assertThat(classPath).doesNotContain("logback", "micrometer", "prometheus", "/server/", "/broker/", "/store/");
+        assertThat(classPath)
+                .doesNotContain(
+                        "logback", "micrometer", "opentelemetry", "prometheus", "/server/", "/broker/", "/store/");
         try (Lab lab = new Lab(ExamplesTest.class)) {
             NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
             lab.broker(BrokerSpec.master("a", server.address())
