@@ -1,0 +1,182 @@
+package io.pharos.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.extension.TraceEvent;
+import io.pharos.protocol.extension.TraceMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** The loads of {@link DeveloperBenchmark} on one broker. Each verifies what it measures. */
+final class DeveloperWorkloads {
+    static final int BATCH = 32;
+
+    private static final int BODY_BYTES = 256;
+    private static final int QUEUES = 4;
+    private static final int CONNECTIONS = 4;
+    private static final int REQUESTS_PER_STEP = 1_024;
+    private static final int GROUPS = 10;
+    private static final int TRACES = 101;
+    private static final String TOPIC = "orders";
+
+    private final Broker broker;
+    private final byte[] body = new byte[BODY_BYTES];
+    private final AtomicLong sent = new AtomicLong();
+
+    DeveloperWorkloads(Broker broker, boolean deduplicated) throws IOException {
+        this.broker = broker;
+        new Random(1).nextBytes(body);
+        Map<String, String> attributes = deduplicated ? Map.of("+dedup.window", "2h") : Map.of();
+        try (BlockingConnection admin = new BlockingConnection(broker.port())) {
+            admin.callChecked(new CreateTopic(
+                    new TopicConfig(TOPIC, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
+        }
+    }
+
+    private static String id(long number) {
+        return "7F000001C0DE0" + (1_000_000_000_000_000_000L + number);
+    }
+
+    private SendMessage request(long first, int messages) {
+        String properties = messages == 1 ? MessageProperties.format(Map.of("UNIQ_KEY", id(first))) : "";
+        ByteBuffer payload = messages == 1 ? ByteBuffer.wrap(body) : batch(first, messages);
+        SendMessage.Form form = messages == 1 ? SendMessage.Form.SHORT : SendMessage.Form.BATCH;
+        int queue = (int) (first / messages % QUEUES);
+        return new SendMessage(
+                form,
+                "bench",
+                TOPIC,
+                "TBW102",
+                QUEUES,
+                queue,
+                0,
+                1,
+                0,
+                properties,
+                0,
+                false,
+                null,
+                messages > 1,
+                payload);
+    }
+
+    private ByteBuffer batch(long first, int messages) {
+        ByteBuffer all = ByteBuffer.allocate(messages * (BODY_BYTES + 80));
+        for (int i = 0; i < messages; i++) {
+            byte[] properties = ("UNIQ_KEY\1" + id(first + i) + "\2").getBytes(UTF_8);
+            all.putInt(22 + body.length + properties.length).putInt(0).putInt(0).putInt(0);
+            all.putInt(body.length)
+                    .put(body)
+                    .putShort((short) properties.length)
+                    .put(properties);
+        }
+        return all.flip();
+    }
+
+    /** Sends new ids over pipelined connections while a condition holds. */
+    private void sendWhile(int batch, BooleanSupplier more) throws IOException {
+        int requests = REQUESTS_PER_STEP / batch;
+        IntStream.range(0, CONNECTIONS)
+                .mapToObj(index -> CompletableFuture.runAsync(
+                        () -> {
+                            try (BlockingConnection producer = new BlockingConnection(broker.port())) {
+                                while (more.getAsBoolean()) {
+                                    long first = sent.getAndAdd((long) requests * batch);
+                                    producer.sendAll(requests, i -> request(first + (long) i * batch, batch));
+                                }
+                            } catch (IOException failure) {
+                                throw new UncheckedIOException(failure);
+                            }
+                        },
+                        work -> new Thread(work, "load").start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        requireStored();
+    }
+
+    private void requireStored() throws IOException {
+        long stored = 0;
+        for (int queue = 0; queue < QUEUES; queue++) {
+            stored += broker.maxOffset(TOPIC, queue);
+        }
+        if (stored != sent.get()) {
+            throw new IOException(sent + " ids were sent, and " + stored + " messages are stored");
+        }
+    }
+
+    double messagesPerSecond(int batch, int seconds) throws IOException {
+        long before = sent.get();
+        long start = System.nanoTime();
+        sendWhile(batch, () -> System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds));
+        return (sent.get() - before) * 1e9 / (System.nanoTime() - start);
+    }
+
+    void fill(long messages) throws IOException {
+        sendWhile(BATCH, () -> sent.get() < messages);
+    }
+
+    /** Sends the oldest and the newest ids again. */
+    void requireDuplicatesDropped() throws IOException {
+        try (BlockingConnection producer = new BlockingConnection(broker.port())) {
+            producer.callChecked(request(0, BATCH));
+            producer.callChecked(request(sent.get() - BATCH, BATCH));
+        }
+        requireStored();
+    }
+
+    /** Kills the broker and times its start until a send can be deduplicated; the median of three. */
+    double restartMillis() throws IOException {
+        double[] millis = new double[3];
+        for (int i = 0; i < millis.length; i++) {
+            broker.crash(new Server.Question(Frame.of(28, "", new byte[0]), "\"pharosDedupReady\":\"true\""));
+            millis[i] = broker.server().startNanos() / 1e6;
+        }
+        Arrays.sort(millis);
+        return millis[1];
+    }
+
+    /** Traces random messages for 10 groups, and returns the sorted times of the responses. */
+    double[] traceMillis() throws IOException {
+        double[] millis = new double[TRACES];
+        Random random = new Random(1);
+        try (BlockingConnection tool = new BlockingConnection(broker.port())) {
+            for (int group = 0; group < GROUPS; group++) {
+                tool.callChecked(new CreateGroup(GroupConfig.of("group" + group)));
+                for (int queue = 0; queue < QUEUES; queue++) {
+                    tool.callChecked(new UpdateConsumerOffset(
+                            "group" + group, TOPIC, queue, broker.maxOffset(TOPIC, queue) / 2));
+                }
+            }
+            for (int i = 0; i < millis.length; i++) {
+                TraceMessage request = new TraceMessage(TOPIC, id(random.nextLong(sent.get())), true);
+                long start = System.nanoTime();
+                Command response = tool.callChecked(request);
+                millis[i] = (System.nanoTime() - start) / 1e6;
+                List<TraceEvent> events = TraceEvent.decode(response.body());
+                if (events.size() != 2 + GROUPS) {
+                    throw new IOException("an incomplete trace: " + events);
+                }
+            }
+        }
+        Arrays.sort(millis);
+        return millis;
+    }
+}
