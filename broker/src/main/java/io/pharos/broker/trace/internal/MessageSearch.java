@@ -156,7 +156,7 @@ final class MessageSearch {
         }
         try {
             return switch (record.topic()) {
-                case HalfMessages.TOPIC -> sources.transactions().isUndecided(record.physicalOffset());
+                case HalfMessages.TOPIC -> sources.transactions().isOpen(record.physicalOffset());
                 case DelayLevels.TOPIC ->
                     record.queueOffset()
                             >= sources.delays().progress().offsets().getOrDefault(record.queueId() + 1, 0L);

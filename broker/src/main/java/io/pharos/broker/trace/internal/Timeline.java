@@ -16,6 +16,7 @@ import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -139,7 +140,12 @@ final class Timeline {
     /** Records that Apache RocketMQ wrote do not name their source, so any later one counts. */
     private static boolean succeeds(MessageRecord next, MessageRecord parked) {
         return switch (parked.topic()) {
-            case HalfMessages.TOPIC -> isCommit(next) || isDiscard(next);
+            // Apache RocketMQ appends a half message again for each check.
+            case HalfMessages.TOPIC ->
+                isCommit(next)
+                        || isDiscard(next)
+                        || !property(next, MessageProperties.CHECK_TIMES).isEmpty()
+                        || !property(next, "TRAN_PREPARED_QUEUE_OFFSET").isEmpty();
             case TimedMessages.TOPIC -> Origin.TIMER.source(next.preparedOffset()) == parked.physicalOffset();
             default -> true;
         };
@@ -149,10 +155,13 @@ final class Timeline {
         if (groups.isEmpty()) {
             add(Kind.PENDING, TraceEvent.NOW, "", "no consumer group reads this topic here");
         }
+        // The states first, because a consumer stores a retry before it moves on.
+        Map<String, GroupStates.State> inQueue = new LinkedHashMap<>();
+        groups.forEach(group -> inQueue.put(group, states.of(group, topic, queued)));
         List<MessageRecord> delayed = search.delayed(id);
-        for (String group : groups) {
-            // The state first, because a consumer stores a retry before it moves on.
-            GroupStates.State state = states.of(group, topic, queued);
+        for (Map.Entry<String, GroupStates.State> entry : inQueue.entrySet()) {
+            String group = entry.getKey();
+            GroupStates.State state = entry.getValue();
             MessageRecord previous = queued;
             for (MessageRecord copy : search.copies(id, group, delayed)) {
                 GroupStates.State next = addCopy(group, copy, previous);
@@ -176,8 +185,10 @@ final class Timeline {
         }
         if (copy.topic().equals(DelayLevels.TOPIC)) {
             add(Kind.RETRIED, copy.storeMillis(), group, "sent back for retry " + copy.reconsumeTimes());
-            return new GroupStates.State(
-                    Kind.PENDING, "retry " + copy.reconsumeTimes() + " is due at " + search.dueTime(copy));
+            return search.isWaiting(copy)
+                    ? new GroupStates.State(
+                            Kind.PENDING, "retry " + copy.reconsumeTimes() + " is due at " + search.dueTime(copy))
+                    : new GroupStates.State(Kind.UNKNOWN, "its retry no longer waits here; a drain may have moved it");
         }
         if (!previous.topic().equals(DelayLevels.TOPIC)) {
             add(Kind.RETRIED, copy.storeMillis(), group, "sent to " + copy.topic());

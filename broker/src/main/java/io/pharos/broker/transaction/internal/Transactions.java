@@ -145,6 +145,11 @@ public final class Transactions {
         });
     }
 
+    /** Whether the half message at a commit log offset has no applied decision. */
+    public boolean isOpen(long physicalOffset) {
+        return table.find(physicalOffset, null) != null;
+    }
+
     /** Whether the half message at a commit log offset still waits for its decision. */
     public boolean isUndecided(long physicalOffset) {
         OpenTransaction open = table.find(physicalOffset, null);

@@ -208,6 +208,11 @@ public final class TransactionsFeature implements Feature {
         return transactions.prepare(message, producerGroup, wait);
     }
 
+    /** Whether the half message at a commit log offset has no applied decision. */
+    public boolean isOpen(long physicalOffset) {
+        return transactions.isOpen(physicalOffset);
+    }
+
     /** Whether the half message at a commit log offset still waits for its decision. */
     public boolean isUndecided(long physicalOffset) {
         return transactions.isUndecided(physicalOffset);
