@@ -105,7 +105,7 @@ final class GrpcRig implements AutoCloseable {
         broker = Broker.start(BrokerConfig.reader().flags(flags).build(), clock);
         port = TestPorts.reserve();
         GrpcPort.open(view.apply(broker.core()), port, heapBytes);
-        if (!flags.containsKey("brokerId")) {
+        if (!flags.containsKey("brokerId") && !flags.containsKey("authenticationEnabled")) {
             createTopic(TOPIC.getName(), Map.of());
         }
     }

@@ -121,7 +121,7 @@ class PipelineTest {
                         : method.invoke(core, arguments));
     }
 
-    private static <Q, R> Status statusOf(Channel channel, MethodDescriptor<Q, R> method) throws Exception {
+    static <Q, R> Status statusOf(Channel channel, MethodDescriptor<Q, R> method) throws Exception {
         Message.Builder request = REQUESTS.get(method.getBareMethodName());
         GrpcRig.Exchange<Q, R> exchange = new GrpcRig.Exchange<>(channel, method).start(1);
         exchange.call.sendMessage(method.parseRequest(new ByteArrayInputStream(
