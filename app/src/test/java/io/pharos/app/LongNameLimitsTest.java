@@ -10,6 +10,11 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
@@ -81,6 +86,17 @@ class LongNameLimitsTest {
                 false,
                 null);
         assertThat(fillAndRestart(pop, 1, "pop state for at most") * QUEUES).isGreaterThan(125_000);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void usersAreLimitedByTheMemoryBudget() throws Exception {
+        IntFunction<Request> user = n -> new AddUser(new UserDetails(
+                new UserInfo("user" + n, "secret", false, true),
+                IntStream.range(0, 1_000)
+                        .mapToObj(entry -> AclEntry.allow("Topic:" + name('t', entry), AclAction.PUB))
+                        .toList()));
+        assertThat(fillAndRestart(user, 1, "memory budget is used up") * 1_000).isGreaterThan(100_000);
     }
 
     private static String name(char filler, int number) {

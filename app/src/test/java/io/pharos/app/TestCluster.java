@@ -64,7 +64,8 @@ final class TestCluster implements AutoCloseable {
     TestCluster(Path directory, int nameServerCount) throws Exception {
         this.directory = directory;
         for (int i = 0; i < nameServerCount; i++) {
-            nameServers.add(startNameServer(directory.resolve("ns" + i), Map.of()));
+            nameServers.add(startNameServer(
+                    directory.resolve("ns" + i), Map.of("listenPort", Integer.toString(TestPorts.reserve()))));
         }
         admin = newClient();
     }
@@ -114,6 +115,15 @@ final class TestCluster implements AutoCloseable {
                     .containsKey(name));
         }
         return new Discovery(admin).broker(name);
+    }
+
+    /** Restarts a name server on its port. Settings are {@code key=value}. */
+    void restartNameServer(int index, List<String> settings) throws Exception {
+        Map<String, String> flags = new HashMap<>(
+                Map.of("listenPort", Integer.toString(nameServer(index).port())));
+        settings.stream().map(setting -> setting.split("=", 2)).forEach(pair -> flags.put(pair[0], pair[1]));
+        nameServer(index).close();
+        nameServers.set(index, startNameServer(directory.resolve("ns" + index), flags));
     }
 
     void stopBroker(String name) {

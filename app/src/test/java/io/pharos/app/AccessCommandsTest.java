@@ -1,0 +1,236 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands for users and rights, and the recipe of the manual. */
+class AccessCommandsTest {
+    private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\n(.*?)```", Pattern.DOTALL);
+    private static final String[] SECURED = {
+        "authenticationEnabled=true",
+        "authorizationEnabled=true",
+        "initAuthenticationUser={\"username\":\"admin\",\"password\":\"admin-secret\"}",
+        "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"s\"}"
+    };
+
+    @TempDir
+    private Path directory;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(directory, 1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private Path privateFile(String name, String text) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve(name), text), PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private String as(String user) {
+        return " --credentials " + directory.resolve(user + ".json");
+    }
+
+    private void secure(String... brokers) throws Exception {
+        privateFile("admin.json", "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"admin-secret\"}]}");
+        for (String broker : brokers) {
+            cluster.startBroker(broker, SECURED);
+        }
+    }
+
+    private String admin(String line) {
+        return cluster.ok(line + as("admin"));
+    }
+
+    /** The code blocks of a section, without their indentation, and with this test's paths. */
+    private List<String> blocks(String page, String heading) throws IOException {
+        String text = Files.readString(Path.of("..", "docs", page));
+        String section = text.substring(text.indexOf(heading)).split("\\n##", -1)[0];
+        return BLOCK.matcher(section)
+                .results()
+                .map(block -> block.group(2)
+                        .stripIndent()
+                        .strip()
+                        .replace("/etc/pharos", directory.toString())
+                        .replaceAll(" (\\w+\\.json)", " " + directory + "/$1"))
+                .toList();
+    }
+
+    private String run(String commands) {
+        return commands.lines()
+                .map(line ->
+                        cluster.ok(line.strip().replaceFirst("^pharos ", "").replace("'", "")))
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void recipeSecuresARunningClusterWithoutRefusingAnyApplication() throws Exception {
+        List<String> steps = blocks("security.md", "## Secure a cluster");
+        assertThat(steps).hasSize(9);
+        List<String> brokers = List.of("a", "b");
+        for (String broker : brokers) {
+            cluster.startBroker(broker);
+        }
+        cluster.ok("topic create orders");
+
+        assertThat(new ProcessBuilder("sh", "-c", steps.get(0))
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
+        cluster.restartNameServer(0, steps.get(1).lines().toList());
+        for (String broker : brokers) {
+            cluster.stopBroker(broker);
+            cluster.startBroker(
+                    broker, (steps.get(1) + "\n" + steps.get(2)).lines().toArray(String[]::new));
+            cluster.ok("produce orders unsigned");
+        }
+        privateFile("admin.json", steps.get(3));
+        assertThat(run(steps.get(4))).doesNotContain("Secret");
+        cluster.ok("produce orders signed" + as("shop"));
+        assertThat(run(steps.get(5))).contains("- 127.0.0.1 Pub Topic:orders").doesNotContain("shop");
+        assertThat(cluster.fails("doctor" + as("admin")))
+                .contains("serves the requests that access control would deny");
+        run(steps.get(6));
+        cluster.restartNameServer(
+                0, (steps.get(1) + "\n" + steps.get(7)).lines().toList());
+        await().untilAsserted(() -> assertThat(admin("user list")).contains("shop normal yes 1 stored - a,b"));
+        await().untilAsserted(() -> run(steps.get(8)));
+
+        assertThat(cluster.fails("produce orders unsigned")).contains("username cannot be null");
+        assertThat(cluster.fails("produce orders foreign" + as("billing"))).contains("User:billing has no permission");
+        assertThat(cluster.ok("consume orders -g billing --count 3" + as("billing"))
+                        .lines())
+                .containsExactlyInAnyOrder("unsigned", "unsigned", "signed");
+        assertThat(Files.readString(directory.resolve("a/commitlog/00000000000000000000"), StandardCharsets.ISO_8859_1)
+                        .contains("ADMIN-SECRET"))
+                .isFalse();
+    }
+
+    @Test
+    void examplesOfTheManualGrantDenyAndExplain() throws Exception {
+        secure("broker-a");
+        admin("topic create orders");
+        admin("user create billing --save " + directory.resolve("billing.json"));
+        run(blocks("users.md", "## Give an application").get(0).replaceAll("(?m)$", as("admin")));
+
+        List<String> check = blocks("users.md", "## How a request is decided")
+                .get(0)
+                .replaceAll(" +", " ")
+                .lines()
+                .toList();
+        assertThat(cluster.fails(check.get(0).replace("$ pharos ", "") + as("admin"))
+                        .lines())
+                .containsExactlyElementsOf(check.subList(1, 3));
+        assertThat(admin("acl check billing pub Topic:billing-x --from 10.1.2.3"))
+                .contains("allow", "Topic:billing-* from 10.1.0.0/16");
+        assertThat(admin("acl grant billing Pub Topic:orders")).contains("Allow Pub,Sub on Topic:orders");
+        assertThat(admin("acl list billing -o json"))
+                .contains("\"resource\":\"Topic:orders\",\"actions\":[\"Pub\",\"Sub\"]");
+
+        cluster.ok("produce orders one --key k" + as("billing"));
+        admin("acl grant billing Sub Group:TOOLS_CONSUMER");
+        assertThat(cluster.ok("consume orders --count 1" + as("billing"))).isEqualTo("one\n");
+        admin("acl grant billing List *");
+        admin("acl grant billing Create Topic:invoices");
+        cluster.ok("topic create invoices" + as("billing"));
+        assertThat(cluster.ok("message find orders --key k" + as("billing"))).contains("one");
+        admin("user create monitor --save " + directory.resolve("monitor.json"));
+        admin("acl grant monitor Get,List *");
+        for (String query : List.of("topic list", "group list", "cluster", "doctor")) {
+            cluster.ok(query + as("monitor"));
+        }
+
+        assertThat(admin("acl revoke billing Topic:orders")).contains("removed Allow Pub,Sub on Topic:orders");
+        assertThat(cluster.fails("acl revoke billing Topic:orders" + as("admin")))
+                .contains("has no custom entry for Topic:orders");
+        assertThat(cluster.expect(2, "acl grant billing Write Topic:orders" + as("admin"))
+                        .err())
+                .contains("unknown action [Write]; use Pub");
+        assertThat(cluster.fails("acl grant nobody Pub Topic:orders" + as("admin")))
+                .contains("nobody is not found");
+    }
+
+    @Test
+    void secretsAreShownOnceAndRotated() throws Exception {
+        secure("a");
+        String secret = admin("user create shop").replaceAll("(?s).*not shown again: (\\S+).*", "$1");
+        assertThat(secret).hasSize(32);
+        assertThat(admin("user create shop --secret-file " + privateFile("secret", secret + "\n")))
+                .contains("exists already")
+                .doesNotContain(secret);
+        assertThat(cluster.fails("user create shop" + as("admin"))).contains("exists with another secret");
+        privateFile("old.json", "{\"credentials\": [{\"accessKey\": \"shop\", \"secretKey\": \"" + secret + "\"}]}");
+        admin("acl grant shop Get,List *");
+
+        admin("user rotate shop --save " + directory.resolve("new.json"));
+        cluster.ok("topic list" + as("old"));
+        admin("user rotate shop --overlap 0s --secret-file " + directory.resolve("new.json"));
+        assertThat(cluster.fails("topic list" + as("old"))).contains("check signature failed");
+        admin("user update shop --disable");
+        assertThat(cluster.fails("topic list" + as("new"))).contains("User:shop is disabled");
+        admin("user delete shop --yes");
+        assertThat(cluster.fails("user delete admin --yes" + as("admin"))).contains("last super user");
+    }
+
+    @Test
+    void newGroupGetsTheUsersAndDoctorReportsDifferences() throws Exception {
+        secure("a");
+        admin("topic create orders");
+        admin("user create shop --save " + directory.resolve("shop.json"));
+        admin("acl grant shop Pub Topic:orders");
+        admin("user rotate shop --save " + directory.resolve("next.json"));
+        secure("b");
+        assertThat(cluster.fails("doctor" + as("admin"))).contains("shop (only on a)");
+
+        assertThat(admin("broker copy-metadata a b --dry-run")).contains("Users to create on b: shop");
+        assertThat(admin("broker copy-metadata a b"))
+                .contains("Users created on b: shop")
+                .doesNotContain("keep their own");
+        admin("doctor");
+        admin("user rotate shop --overlap 0s -b a");
+        assertThat(cluster.fails("doctor" + as("admin"))).contains("shop (secret)");
+        cluster.stopBroker("a");
+        cluster.ok("produce orders m" + as("shop"));
+        cluster.ok("produce orders m" + as("next"));
+    }
+
+    @Test
+    void importOfAPlainFileCanBeRepeatedAndChangesNoUser() throws Exception {
+        secure("a");
+        String example = blocks("users.md", "### ACL 1.0 files").get(0);
+        Path file = privateFile("plain_acl.yml", example + "\nglobalWhiteRemoteAddresses: [192.168.0.*]\n");
+        TestCluster.Result preview = cluster.expect(0, "acl import --dry-run " + file + as("admin"));
+        assertThat(preview.out())
+                .contains("billing-app Allow Pub on Topic:invoices")
+                .doesNotContain("random text");
+        assertThat(preview.err()).contains("address lists are not imported");
+
+        assertThat(admin("acl import " + file)).contains("1 created, 0 unchanged");
+        assertThat(admin("acl import " + file)).contains("0 created, 1 unchanged");
+        Files.writeString(file, example.replace("orders=SUB", "orders=PUB|SUB"));
+        assertThat(cluster.fails("acl import " + file + as("admin"))).contains("keep their own secrets and rights");
+        cluster.fails("acl check billing-app Pub Topic:orders" + as("admin"));
+        Files.writeString(file, example.replace("orders=SUB", "orders=READ"));
+        assertThat(cluster.fails("acl import " + file + as("admin"))).contains("line 7: unknown permission [READ]");
+    }
+}
