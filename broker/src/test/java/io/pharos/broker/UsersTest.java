@@ -17,6 +17,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
@@ -56,6 +60,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The requests that manage users, and the decisions that follow from them, on one broker. */
 class UsersTest {
@@ -337,6 +342,34 @@ class UsersTest {
 
         rig.ok(broker, ROOT, new UpdateBrokerConfig(UTF_8.encode("accessReportOnly=false")));
         rig.denied(broker, "app", send("orders", "m"), "no matched policies");
+    }
+
+    @Test
+    void changesAreAuditedAndDenialsLoggedOnceWithoutSecrets() throws Exception {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        Logger audit = (Logger) LoggerFactory.getLogger("audit");
+        audit.setLevel(Level.INFO);
+        root.addAppender(lines);
+        try {
+            rig.addUser(broker, "app", AclEntry.allow("Topic:a", PUB));
+            rig.ok(broker, ROOT, new RotateSecret("app", "next-secret", 0));
+            for (int attempt = 0; attempt < 50; attempt++) {
+                rig.denied(broker, "app", send("a", "m"), "check signature failed");
+            }
+        } finally {
+            root.detachAppender(lines);
+            audit.setLevel(null);
+        }
+        assertThat(List.copyOf(lines.list))
+                .map(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.startsWith("user created what=[app]") && line.contains("credential=[root]"))
+                .anyMatch(line -> line.startsWith("acl entry added") && line.contains("after=[Allow Pub on Topic:a]"))
+                .anyMatch(line -> line.startsWith("user secret rotated what=[app]"))
+                .noneMatch(line -> line.contains("-secret"))
+                .filteredOn(line -> line.startsWith("access denied"))
+                .hasSizeBetween(1, 2);
     }
 
     @Test
