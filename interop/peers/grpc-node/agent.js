@@ -8,7 +8,9 @@ import { ConsumeResult, FilterExpression, Producer, PushConsumer, SimpleConsumer
 const COMMIT = 1;
 const SQL = 2;
 
-const connection = { endpoints: process.argv[2], namespace: "" };
+const [endpoints, accessKey, accessSecret] = process.argv.slice(2);
+const sessionCredentials = accessKey ? { accessKey, accessSecret } : undefined;
+const connection = { endpoints, namespace: "", sessionCredentials };
 const producer = new Producer({ ...connection, checker: { check: async () => COMMIT } });
 await producer.startup();
 

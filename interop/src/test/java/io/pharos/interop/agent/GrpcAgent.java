@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.FilterExpressionType;
@@ -30,11 +32,21 @@ public final class GrpcAgent {
     private final Map<String, List<String>> pushed = new HashMap<>();
 
     private GrpcAgent(String endpoint) throws ClientException {
-        connection = ClientConfiguration.newBuilder().setEndpoints(endpoint).build();
+        connection = configuration(endpoint).build();
         producer = provider.newProducerBuilder()
                 .setClientConfiguration(connection)
                 .setTransactionChecker(message -> TransactionResolution.COMMIT)
                 .build();
+    }
+
+    /** It signs if the system properties {@code access.key} and {@code secret.key} are set. */
+    private static ClientConfigurationBuilder configuration(String endpoint) {
+        ClientConfigurationBuilder builder = ClientConfiguration.newBuilder().setEndpoints(endpoint);
+        String user = System.getProperty("access.key");
+        return user == null
+                ? builder
+                : builder.setCredentialProvider(
+                        new StaticSessionCredentialsProvider(user, System.getProperty("secret.key")));
     }
 
     public static void main(String[] args) throws Exception {
@@ -44,10 +56,8 @@ public final class GrpcAgent {
 
     /** On a busy machine, loading gRPC and TLS on both sides takes longer than the default request timeout of 3 s. */
     private static void warmUp(String endpoint) throws Exception {
-        ClientConfiguration patient = ClientConfiguration.newBuilder()
-                .setEndpoints(endpoint)
-                .setRequestTimeout(Duration.ofMinutes(1))
-                .build();
+        ClientConfiguration patient =
+                configuration(endpoint).setRequestTimeout(Duration.ofMinutes(1)).build();
         try {
             ClientServiceProvider.loadService()
                     .newProducerBuilder()

@@ -224,6 +224,17 @@ public final class Lab implements AutoCloseable {
         return keep(new DeferredClient(child), child::kill);
     }
 
+    /** A process with a release's signed producer and consumer. See {@code SignedAgent} for its orders. */
+    public DeferredClient signedClient(Release release, String nameServers, String user, String secret) {
+        ChildJvm child = agent(
+                release,
+                List.of(),
+                home("signed"),
+                "io.pharos.interop.agent.SignedAgent",
+                List.of(nameServers, user, secret));
+        return keep(new DeferredClient(child), child::kill);
+    }
+
     /** A Spring Boot application on the client 5.5.0. See {@code SpringAgent} for its orders. */
     public DeferredClient springClient(String nameServers) {
         String spring = Stream.of(System.getProperty("java.class.path").split(":", -1))

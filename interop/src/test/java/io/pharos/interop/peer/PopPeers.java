@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -30,9 +31,9 @@ public final class PopPeers {
                 "target/test-classes", "io.pharos.interop.agent.GrpcAgent", endpoint, false, List.of(options)));
     }
 
-    /** The released gRPC client for Node.js. */
-    public GrpcClient node(String endpoint) {
-        return new GrpcClient(startNode("agent.js", endpoint, false));
+    /** The released gRPC client for Node.js. It signs if an access key and a secret key are given. */
+    public GrpcClient node(String endpoint, String... credential) {
+        return new GrpcClient(startNode("agent.js", endpoint, false, credential));
     }
 
     /** Runs the Java example, and returns its output. */
@@ -95,11 +96,12 @@ public final class PopPeers {
         return lab.keep(child, child::close);
     }
 
-    private ChildJvm startNode(String script, String endpoint, boolean toFile) {
+    private ChildJvm startNode(String script, String endpoint, boolean toFile, String... arguments) {
         Path home = lab.home("grpc-node");
         // The client writes its log below the home directory.
-        List<String> line = List.of(
-                "env", "HOME=" + home, "node", nodeProject().resolve(script).toString(), endpoint);
+        List<String> line = new ArrayList<>(List.of(
+                "env", "HOME=" + home, "node", nodeProject().resolve(script).toString(), endpoint));
+        line.addAll(List.of(arguments));
         ChildJvm child = ChildJvm.start(home, line, toFile);
         return lab.keep(child, child::close);
     }

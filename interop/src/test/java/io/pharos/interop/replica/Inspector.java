@@ -19,6 +19,7 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
 import io.pharos.protocol.message.MessageRecord;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the state of one broker group from outside. */
 final class Inspector implements AutoCloseable {
@@ -46,8 +48,12 @@ final class Inspector implements AutoCloseable {
     record Position(int queue, long offset) {}
 
     Inspector(String nameServers) {
+        this(nameServers, null);
+    }
+
+    Inspector(String nameServers, @Nullable Credential credential) {
         client = new AdminClient(
-                new AdminConfig(List.of(nameServers.split(";", -1)), Duration.ofSeconds(5), null, null),
+                new AdminConfig(List.of(nameServers.split(";", -1)), Duration.ofSeconds(5), null, credential),
                 Clock.system());
     }
 

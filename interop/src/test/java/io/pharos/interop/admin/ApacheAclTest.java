@@ -1,0 +1,107 @@
+package io.pharos.interop.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
+import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.StockProducer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves a cluster with ACL 2.0 from Apache RocketMQ to Pharos, and manages its users with {@code mqadmin} on both. */
+class ApacheAclTest {
+    private static final String AUTH = "org.apache.rocketmq.auth.";
+
+    @TempDir
+    private Path folder;
+
+    private final Lab lab = new Lab(ApacheAclTest.class);
+    private NameServer names;
+    private MqAdmin tools;
+
+    @AfterEach
+    void stop() {
+        lab.close();
+    }
+
+    /** One configuration for both kinds of broker. */
+    private static BrokerSpec secured(String name, NameServer nameServer) {
+        return BrokerSpec.master(name, nameServer.address())
+                .with("authenticationEnabled", "true")
+                .with("authorizationEnabled", "true")
+                .with(
+                        "authenticationMetadataProvider",
+                        AUTH + "authentication.provider.LocalAuthenticationMetadataProvider")
+                .with(
+                        "authorizationMetadataProvider",
+                        AUTH + "authorization.provider.LocalAuthorizationMetadataProvider")
+                .with("initAuthenticationUser", "{\"username\":\"admin\",\"password\":\"admin-secret\"}")
+                .with(
+                        "innerClientAuthenticationCredentials",
+                        "{\"accessKey\":\"admin\",\"secretKey\":\"admin-secret\"}");
+    }
+
+    @Test
+    void usersMoveWithTheirRightsAndTheOldBrokerIsDrained() throws Exception {
+        names = lab.nameServer(NameServer.Kind.PHAROS);
+        Broker old = lab.broker(secured("old", names).as(Broker.Kind.STOCK));
+        Broker fresh = lab.broker(secured("fresh", names).as(Broker.Kind.PHAROS));
+        tools = lab.mqAdmin("admin", "admin-secret");
+        old.awaitRegistered(names);
+        fresh.awaitRegistered(names);
+        mqadmin(old, "updateTopic -t orders");
+        mqadmin(old, "createUser -u shop -p shop-secret");
+        mqadmin(old, "createAcl -s User:shop -r Topic:ord*,Group:shop -a Pub,Sub -i 127.0.0.0/8 -d Allow");
+        mqadmin(old, "createAcl -s User:shop -r Topic:orders-audit -a All -d Deny");
+
+        assertThat(pharos("acl import --from-broker " + old.address() + " --broker fresh"))
+                .containsPattern("fresh +ok +1 created, 1 unchanged");
+        assertThat(mqadmin(fresh, "getAcl -s User:shop").lines())
+                .hasSizeGreaterThan(3)
+                .containsExactlyInAnyOrderElementsOf(
+                        mqadmin(old, "getAcl -s User:shop").lines().toList());
+        mqadmin(old, "createUser -u late -p late-secret");
+        assertThat(pharos("broker copy-metadata old fresh")).contains("Users created on fresh: late");
+        assertThat(pharos("drain old --yes --quiet-period=1s --deadline=3m")).endsWith("old is safe to stop.\n");
+        old.child().kill();
+        StockProducer producer = lab.producer(names.address(), "shop", "shop", "shop-secret");
+        assertThat(producer.send("orders", 0, 3).stored()).isEqualTo(3);
+
+        mqadmin(fresh, "deleteUser -u late");
+        mqadmin(fresh, "createUser -u new -p new-secret -t Super");
+        mqadmin(fresh, "updateUser -u new -s disable");
+        assertThat(mqadmin(fresh, "getUser -u new")).contains("new", "Super", "disable");
+        assertThat(mqadmin(fresh, "listUser")).contains("shop", "new").doesNotContain("late", "-secret");
+        mqadmin(fresh, "updateAcl -s User:shop -r Topic:ord* -a Sub -d Allow");
+        assertThat(producer.send("orders", 3, 1).stored()).isZero();
+        mqadmin(fresh, "deleteAcl -s User:shop -r Topic:ord*");
+        assertThat(mqadmin(fresh, "listAcl")).contains("Group:shop").doesNotContain("Topic:ord*");
+    }
+
+    private String mqadmin(Broker broker, String line) {
+        MqAdmin.Outcome outcome = tools.run(names.address(), (line + " -b " + broker.address()).split(" ", -1));
+        assertThat(outcome.err()).as(line).doesNotContain("Exception");
+        return outcome.out().replaceAll(" +", " ");
+    }
+
+    private String pharos(String line) throws Exception {
+        Path admin = Files.writeString(
+                folder.resolve("admin.json"),
+                "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"admin-secret\"}]}");
+        Files.setPosixFilePermissions(admin, PosixFilePermissions.fromString("rw-------"));
+        ChildJvm command =
+                lab.pharos((line + " -n " + names.address() + " --timeout=30s --credentials " + admin).split(" ", -1));
+        await().atMost(Duration.ofMinutes(4)).until(() -> !command.isAlive());
+        return Files.readString(command.folder().resolve("output.log"));
+    }
+}
