@@ -1,33 +1,34 @@
 package io.pharos.interop.broker;
 
-import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.admin.internal.rpc.AdminConfig;
-import org.junit.jupiter.api.Test;
-import io.pharos.protocol.internal.quota.QuotaSubject;
-import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.protocol.internal.quota.Quota;
-import java.util.List;
-import io.pharos.protocol.internal.quota.SetQuota;
-import java.util.Set;
-import java.util.function.Supplier;
-import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.protocol.route.TopicConfig;
-import io.pharos.interop.peer.PopPeers;
-import java.util.Map;
-import io.pharos.protocol.broker.SetRequestMode;
-import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.base.Clock;
-import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.interop.peer.Release;
-import io.pharos.interop.peer.Lab;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.base.Clock;
 import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.Sender;
+import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.Receiver;
+import io.pharos.interop.peer.Release;
+import io.pharos.interop.peer.Sender;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Apache RocketMQ's clients under a topic's quota. */
@@ -40,14 +41,20 @@ class QuotaClientsTest {
     void throttledProducersAndConsumersLoseNothing() throws Exception {
         try (Lab lab = new Lab(QuotaClientsTest.class)) {
             NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
-            Broker process = lab.broker(BrokerSpec.master("broker-a", server.address()).as(Broker.Kind.PHAROS).with("quotaMaxDelayMillis", "500")).awaitRegistered(server);
-            try (AdminClient admin = new AdminClient(new AdminConfig(List.of(server.address()), Duration.ofMinutes(1), null, null), Clock.system())) {
+            Broker process = lab.broker(BrokerSpec.master("broker-a", server.address())
+                            .as(Broker.Kind.PHAROS)
+                            .with("quotaMaxDelayMillis", "500"))
+                    .awaitRegistered(server);
+            try (AdminClient admin = new AdminClient(
+                    new AdminConfig(List.of(server.address()), Duration.ofMinutes(1), null, null), Clock.system())) {
                 BrokerClient broker = new Discovery(admin).broker("broker-a");
                 broker.putTopic(new TopicConfig(TOPIC, 2, 2, 6, 0, false, "SINGLE_TAG", Map.of()));
                 broker.putGroup(GroupConfig.of("popping"));
                 broker.call(new SetRequestMode(TOPIC, "popping", true, 8));
-                broker.call(new SetQuota(new Quota(QuotaSubject.topic(TOPIC), Map.of(Limit.MESSAGES_IN, 20L, Limit.MESSAGES_OUT, 15L))));
-                process.awaiting("the route").until(() -> server.route(TOPIC).body().contains("broker-a"));
+                broker.call(new SetQuota(
+                        new Quota(QuotaSubject.topic(TOPIC), Map.of(Limit.MESSAGES_IN, 20L, Limit.MESSAGES_OUT, 15L))));
+                process.awaiting("the route")
+                        .until(() -> server.route(TOPIC).body().contains("broker-a"));
             }
             Sender sender = lab.sender(Release.V4_9_7, server.address(), "senders");
             sender.send("sync", TOPIC, 0, MESSAGES / 2);
@@ -60,11 +67,18 @@ class QuotaClientsTest {
             current.start("lite", "pull", "lite", TOPIC);
             Supplier<List<String>> popped = new PopPeers(lab).remotingConsumer(server.address(), "popping", TOPIC);
 
-            await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
-                assertThat(List.of(old.consumed("push"), current.consumed("push"), current.consumed("lite")))
-                        .allSatisfy(all -> assertThat(all.stream().map(Receiver.Consumed::body).distinct()).hasSize(MESSAGES));
-                assertThat(Set.copyOf(popped.get())).hasSize(MESSAGES).allMatch(text -> text.endsWith("|0|pop"));
-            });
+            await().atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> {
+                        assertThat(List.of(old.consumed("push"), current.consumed("push"), current.consumed("lite")))
+                                .allSatisfy(all -> assertThat(all.stream()
+                                                .map(Receiver.Consumed::body)
+                                                .distinct())
+                                        .hasSize(MESSAGES));
+                        assertThat(Set.copyOf(popped.get()))
+                                .hasSize(MESSAGES)
+                                .allMatch(text -> text.endsWith("|0|pop"));
+                    });
         }
     }
 }

@@ -62,12 +62,11 @@ public final class MetadataCopy {
     }
 
     private Partial<Copied> run(boolean dryRun) {
-        // Users and quotas must be in place before clients find the topics.
+        // Users must be in place before clients find the topics.
         Map<BrokerUsers.Added, List<String>> users = copyUsers(dryRun);
         List<String> createdUsers = users.getOrDefault(BrokerUsers.Added.CREATED, List.of());
         List<String> differingUsers = users.getOrDefault(BrokerUsers.Added.DIFFERENT, List.of());
-        Partial<List<String>> quotas = QuotaAdmin.copy(source, target, dryRun);
-        failures.addAll(quotas.failures());
+
         GroupTable groupTable = source.groupTable();
         Map<String, GroupConfig> groups = new TreeMap<>(groupTable.groups());
         groups.keySet().removeIf(ResourceNames::isSystemGroup);
@@ -90,7 +89,7 @@ public final class MetadataCopy {
                             List.copyOf(topics.keySet()),
                             List.copyOf(groups.keySet()),
                             differing,
-                            quotas.value(),
+                            copyQuotas(true),
                             createdUsers,
                             differingUsers),
                     failures);
@@ -102,10 +101,18 @@ public final class MetadataCopy {
         closed.replaceAll((name, topic) -> topic.withPermission(0));
         topics.keySet().retainAll(new HashSet<>(createAll(closed, target::putTopics, target::putTopic)));
         copySubscriptionState(groupTable);
+        // Quotas come before the topics open, but after they exist: the default quota could forbid this copy to create
+        // them.
+        List<String> quotas = copyQuotas(false);
         List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
         return new Partial<>(
-                new Copied(createdTopics, createdGroups, differing, quotas.value(), createdUsers, differingUsers),
-                failures);
+                new Copied(createdTopics, createdGroups, differing, quotas, createdUsers, differingUsers), failures);
+    }
+
+    private List<String> copyQuotas(boolean dryRun) {
+        Partial<List<String>> copied = QuotaAdmin.copy(source, target, dryRun);
+        failures.addAll(copied.failures());
+        return copied.value();
     }
 
     /** Throws on a failure, because clients that the target does not know must not be routed to it. */
