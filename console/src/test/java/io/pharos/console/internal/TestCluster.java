@@ -16,6 +16,7 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -68,9 +69,36 @@ final class TestCluster implements AutoCloseable {
     }
 
     Console startConsole(Path users, Set<String> hostNames, Duration probeTimeout) throws IOException {
+        return startConsole(config, users, hostNames, probeTimeout);
+    }
+
+    /** A console that signs as a user, whose secret is its name and "-secret". */
+    Console startConsoleAs(String user) throws IOException {
+        return startConsole(
+                new AdminConfig(config.nameServers(), TIMEOUT, null, new Credential(user, user + "-secret")),
+                null,
+                Set.of(),
+                TIMEOUT);
+    }
+
+    /** A broker with access control and the super user root. */
+    void startSecuredBroker(String name) throws Exception {
+        startBroker(
+                name,
+                Map.of(
+                        "authenticationEnabled",
+                        "true",
+                        "authorizationEnabled",
+                        "true",
+                        "initAuthenticationUser",
+                        "{\"username\":\"root\",\"password\":\"root-secret\"}"));
+    }
+
+    private Console startConsole(AdminConfig signing, Path users, Set<String> hostNames, Duration probeTimeout)
+            throws IOException {
         Console console = Console.bind(
                 new ConsoleConfig(
-                        config,
+                        signing,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         users,
                         hostNames,

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.quota.DeleteQuota;
@@ -23,10 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Sets, lists and deletes quotas. Each broker group stores its own, so a change goes to all of them. */
 public final class QuotaAdmin {
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,16})|(\\d{1,6})([KMG])iB");
+
     private final Discovery discovery;
 
     /**
@@ -49,6 +54,21 @@ public final class QuotaAdmin {
         } catch (RequestFailed invalid) {
             throw AdminException.invalid(invalid.remark());
         }
+    }
+
+    /** Reads a whole number with an optional binary unit, or {@code unlimited}. */
+    public static long parseAmount(String text) {
+        if (text.equals("unlimited") || text.equals("-1")) {
+            return Limit.UNLIMITED;
+        }
+        Matcher parts = AMOUNT.matcher(text);
+        if (!parts.matches()) {
+            throw AdminException.invalid(
+                    "[" + Quoted.bounded(text) + "] is no amount; write 1000, 64KiB, 10MiB, 1GiB or unlimited");
+        }
+        return parts.group(1) != null
+                ? Long.parseLong(text)
+                : Long.parseLong(parts.group(2)) << (10 * ("KMG".indexOf(parts.group(3)) + 1));
     }
 
     /** Empty if the broker has no support for quotas. */

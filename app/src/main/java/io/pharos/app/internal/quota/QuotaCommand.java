@@ -1,6 +1,7 @@
 package io.pharos.app.internal.quota;
 
 import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.ScopeOptions;
@@ -14,8 +15,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,21 +51,13 @@ public final class QuotaCommand extends CommandGroup {
 
     /** A whole number with an optional binary unit, or {@code unlimited}. */
     static final class Amount implements ITypeConverter<Long> {
-        private static final Pattern FORMAT = Pattern.compile("(\\d{1,16})|(\\d{1,6})([KMG])iB");
-
         @Override
         public Long convert(String text) {
-            if (text.equals("unlimited")) {
-                return Limit.UNLIMITED;
+            try {
+                return QuotaAdmin.parseAmount(text);
+            } catch (AdminException invalid) {
+                throw new TypeConversionException(invalid.getMessage());
             }
-            Matcher parts = FORMAT.matcher(text);
-            if (!parts.matches()) {
-                throw new TypeConversionException(
-                        "[" + Quoted.bounded(text) + "] is no amount; write 1000, 64KiB, 10MiB, 1GiB or unlimited");
-            }
-            return parts.group(1) != null
-                    ? Long.parseLong(text)
-                    : Long.parseLong(parts.group(2)) << (10 * ("KMG".indexOf(parts.group(3)) + 1));
         }
     }
 

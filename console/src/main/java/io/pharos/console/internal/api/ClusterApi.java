@@ -33,6 +33,8 @@ public final class ClusterApi implements AutoCloseable {
         new GroupApi(reader, writer, snapshots).register(routes);
         new MessageApi(reader, writer, config).register(routes);
         new BrokerApi(reader, writer, drains).register(routes);
+        new UserApi(reader, writer).register(routes);
+        new QuotaApi(reader, writer).register(routes);
     }
 
     @Override
