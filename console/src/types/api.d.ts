@@ -123,4 +123,24 @@ declare namespace Api {
     type DrainStatus = { safeToStop: boolean; blockers: Blocker[]; warnings: string[]; handedOver: number };
     type Drain = { running: boolean; status: DrainStatus | null; problem: string | null };
     type DrainPlan = { problems: string[]; warnings: string[] };
+
+    type Quota = { kind: string; name: string; limits: Record<string, number | undefined>; brokers: string[] };
+    type Quotas = Report<{ quotas: Quota[]; total: number }>;
+
+    type AclEntry = { policy: string; resource: string; actions: string[]; sourceIps: string[]; decision: string };
+    type Account = { name: string; superUser: boolean; enabled: boolean; source: string; brokers: string[] };
+    type BrokerUser = Account & { previousSecretUntil: string | null; entries: AclEntry[] };
+    type BrokerUsers = Report<{ users: (Account & { entries: number })[]; total: number }>;
+    type Decisions = Report<{ decisions: { broker: string; allowed: boolean; reason: string }[] }>;
+    type Denial = {
+        user: string;
+        host: string;
+        actions: string;
+        resource: string;
+        reason: string;
+        served: boolean;
+        count: number;
+        last: string;
+    };
+    type Denials = Report<{ denials: Denial[]; total: number }>;
 }

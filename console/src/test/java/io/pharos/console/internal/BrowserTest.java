@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
@@ -272,6 +273,73 @@ class BrowserTest {
         assertThat(page.locator("html")).hasCSS("color-scheme", "dark");
         button("退出登录").click();
         assertThat(field("密码")).isVisible();
+    }
+
+    @Test
+    void managesAUserItsRightsAndItsQuota(@TempDir Path directory) throws Exception {
+        cluster.close();
+        cluster = new TestCluster(directory);
+        cluster.startSecuredBroker("secured");
+        url = cluster.startConsoleAs("root").url();
+        Locator dialog = page.locator("dialog");
+        Locator submit = dialog.locator("button[type=submit]");
+
+        open("/users");
+        button("Create user").click();
+        field("Name").fill("shop");
+        assertThat(field("Secret")).hasValue(Pattern.compile("[0-9a-f]{32}"));
+        submit.click();
+        assertThat(page.getByText("Without an entry, every action is denied.")).isVisible();
+        button("Add entry").click();
+        dialog.getByLabel("Resource").fill("Topic:shop-*");
+        field("Actions").fill("Pub, Sub");
+        submit.click();
+        assertThat(dialog).hasCount(0);
+        assertThat(page.locator("tbody")).containsText("Pub, Sub");
+        field("Resource").fill("Topic:shop-orders");
+        button("Check").click();
+        assertThat(page.locator(".banner.ok")).containsText("Topic:shop-*");
+        button("Revoke").click();
+        submit.click();
+        assertThat(page.getByText("No entries")).isVisible();
+        button("Check").click();
+        assertThat(page.getByText("Denied on secured")).isVisible();
+
+        button("Rotate secret").click();
+        field("Secret").fill("shop-secret");
+        submit.click();
+        assertThat(page.getByText("The previous secret is valid until")).isVisible();
+        new ApiClient(cluster.startConsoleAs("shop")).send("GET", "/api/brokers/secured/config", "");
+        button("Disable").click();
+        submit.click();
+        assertThat(page.locator(".badge.bad")).hasText("Disabled");
+        button("Delete").click();
+        field("Name").fill("shop");
+        submit.click();
+        assertThat(page.locator("tbody a.name")).hasText("root");
+        link("Denied requests").click();
+        assertThat(page.locator("tbody")).containsText("shop");
+
+        link("Quotas").click();
+        button("Set quota").click();
+        field("Name").fill("*");
+        field("In, bytes/s").fill("lots");
+        submit.click();
+        assertThat(field("In, bytes/s")).hasAttribute("aria-invalid", "true");
+        field("In, bytes/s").fill("10MiB");
+        field("Connections").fill("77");
+        submit.click();
+        assertThat(page.locator("tbody")).containsText("77");
+        button("Edit").click();
+        field("Connections").fill("");
+        field("Created topics").fill("unlimited");
+        submit.click();
+        assertThat(page.locator("tbody")).containsText("Unlimited");
+        assertThat(page.locator("tbody")).not().containsText("77");
+        assertThat(dialog).hasCount(0);
+        button("Delete").click();
+        submit.click();
+        assertThat(page.getByText("No quotas yet")).isVisible();
     }
 
     private void open(String path) {

@@ -8,8 +8,11 @@ import { Groups } from "./pages/groups.js";
 import { Login } from "./pages/login.js";
 import { Messages } from "./pages/messages.js";
 import { Overview } from "./pages/overview.js";
+import { Quotas } from "./pages/quotas.js";
 import { Topic } from "./pages/topic.js";
 import { Topics } from "./pages/topics.js";
+import { User } from "./pages/user.js";
+import { Users } from "./pages/users.js";
 import { applyPreferences } from "./preferences.js";
 import { followLink, segments } from "./router.js";
 import { Shell } from "./ui/shell.js";
@@ -24,6 +27,10 @@ function page() {
             return name ? h(Group, { key: name, name, tab }) : h(Groups, null);
         case "brokers":
             return name ? h(Broker, { key: name, name, tab }) : h(Brokers, null);
+        case "users":
+            return name ? h(User, { key: name, name }) : h(Users, null);
+        case "quotas":
+            return h(Quotas, null);
         case "messages":
             return h(Messages, null);
         default:

@@ -11,18 +11,19 @@ import { pager } from "./table.js";
 /**
  * @template T
  * @param {string} path
+ * @param {number} [intervalMillis] 0 to load it only after changes
  * @returns {Resource<T>}
  */
-export const useListing = (path) =>
+export const useListing = (path, intervalMillis = 5000) =>
     useResource(withQuery(path, { q: query("q"), all: query("all"), offset: query("offset") }), {
-        intervalMillis: 5000,
+        intervalMillis,
         keepPrevious: true,
     });
 
 /**
  * @template {Api.Report<{total: number}>} T
  * @param {Resource<T>} resource
- * @param {{search: string, showAll: string, empty: Children, render: (data: T) => Children}} options
+ * @param {{search: string, showAll?: string, empty: Children, render: (data: T) => Children}} options
  */
 export function listing(resource, { search, showAll, empty, render }) {
     const toggleAll = () => updateQuery({ all: query("all") ? null : "true", offset: null });
@@ -39,11 +40,13 @@ export function listing(resource, { search, showAll, empty, render }) {
         el(
             "div.row.toolbar",
             searchBox(query("q"), search, (q) => updateQuery({ q, offset: null })),
-            el(
-                "label.check.grow",
-                el("input", { type: "checkbox", checked: !!query("all"), onChange: toggleAll }),
-                showAll,
-            ),
+            showAll
+                ? el(
+                      "label.check.grow",
+                      el("input", { type: "checkbox", checked: !!query("all"), onChange: toggleAll }),
+                      showAll,
+                  )
+                : el("span.grow"),
             resource.data?.failures.length === 0 && el("span.muted", t("{0} in total", number(resource.data.total))),
         ),
         loaded(resource, (data) => el("div.card", content(data))),

@@ -16,6 +16,8 @@ const sections = () => [
     { name: "groups", href: "/groups", key: "g", label: t("Consumer groups") },
     { name: "messages", href: "/messages", key: "m", label: t("Messages") },
     { name: "brokers", href: "/brokers", key: "b", label: t("Brokers") },
+    { name: "users", href: "/users", key: "u", label: t("Users") },
+    { name: "quotas", href: "/quotas", key: "q", label: t("Quotas") },
 ];
 
 /** @param {() => void} showHelp */
