@@ -1,9 +1,14 @@
 package io.pharos.broker;
 
+import static io.pharos.broker.AccessRig.ROOT;
+import static io.pharos.broker.AccessRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
@@ -12,48 +17,56 @@ import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class QuotaFailoverTest {
-    private static final Quota QUOTA = new Quota(QuotaSubject.topic("T"), Map.of(Limit.BYTES_IN, 1L));
-
-    private static List<Quota> quotas(GroupRig group, Broker broker) throws Exception {
-        return Quota.decodeAll(group.rig.ask(broker, new ListQuotas()).body());
-    }
+    private static final QuotaSubject SHOP = QuotaSubject.user("shop");
+    private static final String LARGE = "x".repeat(1_000);
 
     @Test
-    void relayedSendCountsOnceAndTheNextMasterEnforcesTheQuota(@TempDir Path folder) throws Exception {
-        try (GroupRig group = new GroupRig(folder, true)) {
-            Broker master = group.start(1);
-            await().until(() -> group.info(master).get("pharosRole").equals("master"));
-            Broker slave = group.start(2);
-            await().until(() -> group.rig.ask(master, new SetQuota(QUOTA)).code() == 0);
-            await().until(() -> quotas(group, slave).equals(List.of(QUOTA))
-                    && group.problem(master).isEmpty());
-            assertThat(group.rig
-                            .ask(slave, new DeleteQuota(QUOTA.subject(), Set.of()))
-                            .code())
+    void relayedSendCountsOnceForItsUserAndTheNextMasterEnforcesTheQuota(@TempDir Path folder) throws Exception {
+        Quota quota = new Quota(SHOP, Map.of(Limit.BYTES_IN, 1L, Limit.CONNECTIONS, 1L, Limit.TOPICS, 1L));
+        try (AccessRig rig = new AccessRig(folder, true)) {
+            Broker master = rig.start(1);
+            await().until(() -> rig.info(master).get("pharosRole").equals("master"));
+            Broker slave = rig.start(2);
+            await().untilAsserted(() -> rig.addUser(master, "shop", AclEntry.allow("Topic:*", AclAction.ALL)));
+            rig.ok(master, ROOT, new SetQuota(quota));
+            await().untilAsserted(() -> assertThat(Quota.decodeAll(
+                            rig.ok(slave, ROOT, new ListQuotas()).body()))
+                    .containsExactly(quota));
+            assertThat(rig.ask(slave, ROOT, new DeleteQuota(SHOP, Set.of())).code())
                     .isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+            assertThat(rig.ask(master, "shop", new DeleteQuota(SHOP, Set.of())).code())
+                    .isEqualTo(ResponseCode.NO_PERMISSION);
 
-            // Its debt lasts for minutes.
-            group.sendUntilStored(slave, "x".repeat(1_000));
-            assertThat(group.send(slave, "relayed").remark()).contains("topic[T] has bytesIn=1");
-            assertThat(group.send(master, "direct").code()).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            // Its debt lasts for minutes. The slave's connection does not take the user's only slot on the master.
+            await().untilAsserted(() -> rig.ok(slave, "shop", send("First", LARGE)));
+            assertThat(rig.ask(slave, "shop", send("First", "relayed")).remark())
+                    .contains("user[shop] has bytesIn=1");
+            assertThat(rig.ask(master, "shop", send("First", "direct")).remark())
+                    .contains("user[shop] has bytesIn=1");
+            await().until(() ->
+                    rig.ask(slave, ROOT, new GetTopicConfig("First", null)).code() == 0);
             assertThat(GroupRig.page(master, "/metrics")).containsPattern("pharos_quota_rejected_total.* 2.0");
             assertThat(GroupRig.page(slave, "/metrics")).doesNotContain("pharos_quota_rejected_total{");
 
-            assertThat(group.rig
-                            .asking(group.controller(), new ElectMaster("b", 2, false))
+            await().until(() -> rig.group
+                            .rig
+                            .asking(rig.group.controller(), new ElectMaster("b", 2, false))
                             .get()
-                            .code())
-                    .isZero();
-            await().until(() -> group.info(slave).get("pharosRole").equals("master"));
-            group.sendUntilStored(slave, "y".repeat(1_000));
-            await().until(() -> group.send(slave, "z".repeat(1_000)).code() == ResponseCode.SYSTEM_BUSY);
+                            .code()
+                    == 0);
+            await().untilAsserted(() -> assertThat(
+                            rig.ask(slave, "shop", send("Second", "")).remark())
+                    .contains("user[shop] has topics=1"));
+            await().until(() -> rig.info(slave).get("pharosRole").equals("master"));
+            await().untilAsserted(() -> assertThat(
+                            rig.ask(slave, "shop", send("First", LARGE)).remark())
+                    .contains("bytesIn=1"));
         }
     }
 }

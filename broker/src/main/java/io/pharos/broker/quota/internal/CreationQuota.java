@@ -101,7 +101,8 @@ public final class CreationQuota {
         return reply.whenComplete((response, failure) -> {
             if (failure != null && (descriptor.action() == Action.CREATE || request instanceof SendMessage)) {
                 release(reservation.added);
-            } else if (excess == Excess.ALLOW) {
+            } else if (reservation.added.isEmpty()) {
+                // The request was allowed over the limit, or this broker has become the master meanwhile.
                 record(
                         missing.stream()
                                 .filter(name -> exists(name) && creators.of(name) == null)

@@ -166,8 +166,10 @@ public final class QuotaFeature implements Feature {
         boolean rejectable = !exchange.command().isOneWay()
                 && (startsWork || descriptor.action() == Action.CREATE || request instanceof GetGroupConfig);
         CreationQuota.Excess excess = rejectable ? CreationQuota.Excess.REJECT : CreationQuota.Excess.ALLOW;
+        // A slave checks creations too, because it may hold the request during an election and then serve it as the
+        // master.
         Supplier<CompletionStage<Reply>> next =
-                servedHere && (rejectable || request instanceof SendMessage || request instanceof SendBack)
+                rejectable || request instanceof SendMessage || request instanceof SendBack
                         ? () -> creations.create(descriptor, request, exchange, excess, handler)
                         : handler;
         if (request instanceof SendMessage send) {
