@@ -23,6 +23,7 @@ import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
 import io.pharos.app.internal.messaging.ProduceCommand;
 import io.pharos.app.internal.quota.QuotaCommand;
+import io.pharos.app.internal.restart.OkToStopCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
@@ -122,6 +123,7 @@ public final class Main {
         commands.put("cluster", ClusterCommand::new);
         commands.put("replica", ReplicaCommand::new);
         commands.put("doctor", DoctorCommand::new);
+        commands.put("ok-to-stop", OkToStopCommand::new);
         commands.put("drain", DrainCommand::new);
         commands.put("undrain", UndrainCommand::new);
         commands.put("config", ConfigCommand::new);

@@ -67,8 +67,7 @@ final class ReplicaRig implements AutoCloseable {
         }
         startNameServers();
         admin = new AdminClient(
-                new AdminConfig(List.of(addresses().split(";", -1)), Duration.ofMinutes(1), null, null),
-                Clock.system());
+                new AdminConfig(List.of(addresses().split(";", -1)), Duration.ofMinutes(1), null, null), clock);
     }
 
     private String addresses() {
@@ -107,6 +106,14 @@ final class ReplicaRig implements AutoCloseable {
 
     void stopNameServer(int machine) {
         nameServers.remove(machine).close();
+    }
+
+    AdminClient admin() {
+        return admin;
+    }
+
+    String nameServer(int machine) {
+        return "127.0.0.1:" + nameServerPorts.get(machine - 1);
     }
 
     String controller(int machine) {

@@ -11,11 +11,13 @@ import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Who;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /** Stopping and allowing writes. Blocks on the disk. */
 final class FenceHandlers {
     private final Fencing fencing;
+    private final String run = UUID.randomUUID().toString();
 
     FenceHandlers(Fencing fencing) {
         this.fencing = fencing;
@@ -39,9 +41,11 @@ final class FenceHandlers {
         return fencing.lift(request, by(exchange)).thenApply(FenceHandlers::affected);
     }
 
-    /** The response also names the build, because only Pharos name servers have this request. */
+    /** The response also names the build and the run, because only Pharos name servers have this request. */
     Reply list() {
-        return Reply.ok(Build.CURRENT.addTo(ExtFields.EMPTY), fencing.list().encode());
+        return Reply.ok(
+                Build.CURRENT.addTo(ExtFields.of(Build.RUN_KEY, run)),
+                fencing.list().encode());
     }
 
     private static Reply affected(int count) {

@@ -73,7 +73,7 @@ public final class ConfigAdmin {
         });
     }
 
-    private KeyValues nameServerConfig(String address) {
+    public KeyValues nameServerConfig(String address) {
         return client.read(address, new GetNamesrvConfig(), body -> KeyValues.parse(address, body));
     }
 

@@ -17,6 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ public final class ControllerAdmin {
         public Voter(String address, Role role, @Nullable String problem) {
             this(address, role, problem, null);
         }
+
+        /** Whether it takes part in a Raft group that has a leader. */
+        public boolean isHealthy() {
+            return problem == null && (role == Role.LEADER || role == Role.FOLLOWER);
+        }
     }
 
     /** The outcome of an election. */
@@ -64,6 +71,18 @@ public final class ControllerAdmin {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** The addresses of all controllers by id, as one of them knows them. */
+    public SortedMap<String, String> members(String controller) {
+        String peers =
+                client.call(controller, new GetControllerMetadata()).ext().get("peers");
+        SortedMap<String, String> members = new TreeMap<>();
+        addresses(requireNonNullElse(peers, "")).stream()
+                .map(peer -> peer.split(":", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> members.put(pair[0], pair[1]));
+        return members;
     }
 
     /** Queries each controller. */

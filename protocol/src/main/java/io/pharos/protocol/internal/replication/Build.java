@@ -26,6 +26,9 @@ public record Build(String version, int featureLevel) {
     /** Names the level that a group uses, in runtime info and in the controller's responses. */
     public static final String GROUP_LEVEL_KEY = "pharosGroupFeatureLevel";
 
+    /** The field in which a name server identifies its process. The value changes with each start. */
+    public static final String RUN_KEY = "pharosRun";
+
     public static final Build CURRENT = new Build(
             Objects.requireNonNullElse(Build.class.getPackage().getImplementationVersion(), "unpackaged"), MAX_LEVEL);
 

@@ -1,0 +1,161 @@
+package io.pharos.admin.internal.restart;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.ReplicaGroups;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.route.ClusterInfo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The servers of a cluster at one moment.
+ *
+ * @param nameServers all of them, even if the caller was given fewer
+ * @param views of the name servers that responded
+ * @param singles the brokers without replicas
+ */
+record ClusterView(
+        List<String> nameServers,
+        Map<String, ClusterInfo> views,
+        ReplicaGroups replication,
+        List<BrokerClient> singles) {
+    static ClusterView read(AdminClient client) {
+        Discovery discovery = new Discovery(client);
+        Partial<Map<String, ClusterInfo>> views = discovery.views();
+        List<String> nameServers =
+                allNameServers(client, discovery.brokersOf(views).value());
+        if (!nameServers.equals(client.nameServers())) {
+            views = client.gather(
+                    nameServers, address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
+        }
+        ReplicaGroups replication = ReplicaGroups.read(client, views.value().values(), Set.of());
+        List<BrokerClient> singles = discovery.brokersOf(views).value().stream()
+                .filter(broker -> replication.groups().stream()
+                        .noneMatch(group -> group.name().equals(broker.name())))
+                .toList();
+        return new ClusterView(nameServers, views.value(), replication, singles);
+    }
+
+    /** Permits exclude each other only if all callers use the same name servers, so a broker's longer list wins. */
+    private static List<String> allNameServers(AdminClient client, List<BrokerClient> brokers) {
+        List<String> longest = client.nameServers();
+        List<String> processes = brokers.stream()
+                .flatMap(broker ->
+                        Stream.concat(Stream.ofNullable(broker.ref().master()), broker.ref().slaves().stream()))
+                .toList();
+        for (String address : processes) {
+            try {
+                List<String> list = ControllerAdmin.addresses(
+                        process(client, address).config().values().getOrDefault("namesrvAddr", ""));
+                return list.size() > longest.size() ? list : longest;
+            } catch (AdminException failure) {
+                if (failure.kind() != AdminException.Kind.UNREACHABLE) {
+                    throw failure;
+                }
+            }
+        }
+        return longest;
+    }
+
+    static BrokerClient process(AdminClient client, String address) {
+        return new BrokerClient(client, new BrokerRef("", address, address, List.of()));
+    }
+
+    /** Whether a replica runs, follows its master and has all confirmed messages. */
+    static boolean isHealthy(Replica replica) {
+        return replica.up() && replica.problem() == null && !Boolean.FALSE.equals(replica.inSync());
+    }
+
+    static Optional<Replica> master(Group group) {
+        return group.replicas().stream()
+                .filter(replica -> replica.role() == Topology.Role.MASTER)
+                .findFirst();
+    }
+
+    /** The newest replica at an address. */
+    static Optional<Replica> replica(Group group, String address) {
+        return group.replicas().stream()
+                .filter(replica -> replica.address().equals(address))
+                .reduce((older, newer) -> newer);
+    }
+
+    Optional<Group> group(String name) {
+        return replication.groups().stream()
+                .filter(group -> group.name().equals(name))
+                .findFirst();
+    }
+
+    /** Name servers, slaves, masters and brokers without replicas, in this order. */
+    List<Server> servers() {
+        List<Server> servers = new ArrayList<>();
+        nameServers.forEach(address -> servers.add(new Server(Server.Role.NAMESERVER, "", address)));
+        for (Group group : replication.groups()) {
+            for (Replica replica : group.replicas()) {
+                if (replica(group, replica.address()).orElseThrow().equals(replica)) {
+                    Server.Role role = replica.role() == Topology.Role.MASTER ? Server.Role.MASTER : Server.Role.SLAVE;
+                    servers.add(new Server(
+                            group.replicas().size() == 1 && role == Server.Role.MASTER ? Server.Role.BROKER : role,
+                            group.name(),
+                            replica.address()));
+                }
+            }
+        }
+        singles.forEach(broker -> servers.add(
+                new Server(Server.Role.BROKER, broker.name(), broker.ref().address())));
+        servers.sort(Comparator.comparing(Server::role));
+        return servers;
+    }
+
+    /** The server at an address. A controller's address stands for its name server. */
+    Optional<Server> find(AdminClient client, String address) {
+        List<Server> servers = servers();
+        return Addresses.find(servers.stream().map(Server::address).toList(), address)
+                .or(() -> views.keySet().stream()
+                        .filter(nameServer -> controllerOf(client, nameServer)
+                                .filter(own -> Addresses.same(own, address))
+                                .isPresent())
+                        .findFirst())
+                .flatMap(found -> servers.stream()
+                        .filter(server -> server.address().equals(found))
+                        .findFirst());
+    }
+
+    /** The address of the controller in a running name server. */
+    static Optional<String> controllerOf(AdminClient client, String nameServer) {
+        KeyValues config = new ConfigAdmin(client).nameServerConfig(nameServer);
+        String prefix = config.values().get("controllerDLegerSelfId") + "-";
+        return !config.isTrue("enableControllerInNamesrv")
+                ? Optional.empty()
+                : ControllerAdmin.addresses(config.values().getOrDefault("controllerDLegerPeers", "")).stream()
+                        .filter(peer -> peer.startsWith(prefix))
+                        .map(peer -> peer.substring(prefix.length()))
+                        .findFirst();
+    }
+
+    /** The brokers that a name server lists. */
+    Set<String> brokersAt(String nameServer) {
+        ClusterInfo view = views.get(nameServer);
+        return view == null
+                ? Set.of()
+                : view.brokers().values().stream()
+                        .flatMap(data -> data.addresses().values().stream())
+                        .collect(Collectors.toSet());
+    }
+}

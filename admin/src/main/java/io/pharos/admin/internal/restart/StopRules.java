@@ -1,0 +1,147 @@
+package io.pharos.admin.internal.restart;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.ControllerAdmin.Voter;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.rpc.AdminClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Checks whether the other servers can do without one. Changes nothing. */
+record StopRules(AdminClient client, ClusterView cluster) {
+    private static final String GRACE_KEY = "permissionGraceSeconds";
+    private static final Duration ROUTE_REFRESH = Duration.ofSeconds(35);
+
+    Optional<Refusal> check(Server server) {
+        if (server.role() == Server.Role.NAMESERVER) {
+            return nameServer(server.address());
+        }
+        Group group = cluster.group(server.group()).orElse(null);
+        if (group == null || needsWritesStopped(server)) {
+            return writes(server);
+        }
+        return replica(group, server.address());
+    }
+
+    /** Whether no other replica can take over the server's sends. */
+    boolean needsWritesStopped(Server server) {
+        return server.role() == Server.Role.BROKER
+                || (server.role() == Server.Role.MASTER
+                        && cluster.group(server.group())
+                                .filter(group -> group.controllers().isEmpty())
+                                .isPresent());
+    }
+
+    private Optional<Refusal> nameServer(String address) {
+        List<String> others = cluster.views().keySet().stream()
+                .filter(other -> !other.equals(address))
+                .toList();
+        if (cluster.nameServers().size() == 1) {
+            return Refusal.always("it is the only name server, so clients could not look up routes; add another one");
+        }
+        if (others.isEmpty()) {
+            return Refusal.forNow("no other name server responds");
+        }
+        for (String other : others) {
+            Set<String> missing = new TreeSet<>(cluster.brokersAt(address));
+            missing.removeAll(cluster.brokersAt(other));
+            if (!missing.isEmpty()) {
+                return Refusal.forNow("name server " + other + " does not list the brokers " + missing + " yet");
+            }
+        }
+        Optional<String> controller =
+                cluster.views().containsKey(address) ? ClusterView.controllerOf(client, address) : Optional.empty();
+        return controller.flatMap(this::controller);
+    }
+
+    private Optional<Refusal> controller(String address) {
+        ControllerAdmin admin = new ControllerAdmin(client);
+        List<String> members = List.copyOf(admin.members(address).values());
+        if (!members.contains(address)) {
+            return Optional.empty();
+        }
+        List<Voter> others = admin.voters(
+                members.stream().filter(other -> !other.equals(address)).toList());
+        int quorum = members.size() / 2 + 1;
+        if (others.size() < quorum) {
+            return Refusal.always("the controllers would lose their quorum, because there are only " + members.size()
+                    + "; run three");
+        }
+        List<String> faulty = others.stream()
+                .filter(voter -> !voter.isHealthy())
+                .map(Voter::address)
+                .toList();
+        return others.size() - faulty.size() < quorum
+                ? Refusal.forNow(
+                        "the controllers would lose their quorum, because " + faulty + " are down or not ready")
+                : Optional.empty();
+    }
+
+    private Optional<Refusal> replica(Group group, String address) {
+        if (!group.controllers().isEmpty()
+                && cluster.replication().controllers().stream()
+                        .noneMatch(voter -> voter.role() == ControllerAdmin.Role.LEADER
+                                && group.controllers().contains(voter.address()))) {
+            return Refusal.forNow("the controllers have no leader, so " + group.name() + " could not go on without it");
+        }
+        if (!group.hasMaster()) {
+            return Refusal.forNow(group.name() + " has no master");
+        }
+        long needed = Math.max(2, requireNonNullElse(group.minInSyncReplicas(), 0L));
+        List<Replica> others = group.replicas().stream()
+                .filter(replica -> !replica.address().equals(address))
+                .toList();
+        List<Replica> faulty = others.stream()
+                .filter(replica -> !ClusterView.isHealthy(replica))
+                .toList();
+        int remaining = others.size() - faulty.size();
+        if (remaining >= needed) {
+            return Optional.empty();
+        }
+        String reason = group.name() + " needs " + needed + " replicas in sync, and would have " + remaining;
+        return faulty.isEmpty()
+                ? Refusal.always(reason + "; add a replica")
+                : Refusal.forNow(reason + ": "
+                        + faulty.stream()
+                                .map(replica -> replica.address() + " ("
+                                        + requireNonNullElse(replica.problem(), "not in sync") + ")")
+                                .collect(Collectors.joining(", ")));
+    }
+
+    /** Producers are gone when the broker rejects them, or when its routes have been read-only for one route refresh. */
+    private Optional<Refusal> writes(Server server) {
+        BrokerClient broker = ClusterView.process(client, server.address());
+        if (broker.runtime().rejectsProducers()) {
+            return Optional.empty();
+        }
+        List<FenceAdmin.Fence> fences = new FenceAdmin(client)
+                .list(cluster.views().keySet()).value().stream()
+                        .filter(fence -> fence.isOn(server.group(), null))
+                        .toList();
+        if (fences.size() < cluster.views().size()) {
+            return Refusal.always("no replica can take over its sends; stop them first with 'pharos fence set "
+                    + server.group() + "' or 'pharos drain " + server.group() + "'");
+        }
+        KeyValues config = broker.config();
+        Duration refresh = config.has(GRACE_KEY) ? Duration.ofSeconds(config.number(GRACE_KEY)) : ROUTE_REFRESH;
+        Instant last = fences.stream()
+                .map(FenceAdmin.Fence::since)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        return last.plus(refresh).toEpochMilli() > client.clock().wallMillis()
+                ? Refusal.forNow("producers get " + refresh.toSeconds() + " s to see the fence on " + server.group())
+                : Optional.empty();
+    }
+}
