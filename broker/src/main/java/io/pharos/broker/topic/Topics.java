@@ -6,9 +6,9 @@ import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
+import io.pharos.broker.topic.internal.TopicAttributes;
 import io.pharos.protocol.broker.AttributeChanges;
 import io.pharos.protocol.broker.TopicTable;
-import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -48,12 +48,6 @@ public final class Topics {
     private static final int READ_WRITE = Permission.READ | Permission.WRITE;
     private static final int ALL_RIGHTS = READ_WRITE | Permission.INHERIT | Permission.PRIORITY;
     private static final Set<String> FILTERS = Set.of("SINGLE_TAG", "MULTI_TAG");
-
-    /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
-    private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
-            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED"),
-            "cleanup.policy", Set.of("DELETE"),
-            "queue.type", Set.of("SimpleCQ"));
 
     private final TopicSettings settings;
     private final TableQuota quota;
@@ -362,11 +356,8 @@ public final class Topics {
             Map<String, TopicConfig> changed = new TreeMap<>();
             for (TopicConfig topic : wanted) {
                 TopicConfig before = changed.getOrDefault(topic.name(), find(topic.name()));
-                TopicConfig after = topic.withAttributes(AttributeChanges.apply(
-                        "topic[" + topic.name() + "]",
-                        before == null ? Map.of() : before.attributes(),
-                        topic.attributes(),
-                        allowedAttributes(topic)));
+                TopicConfig after = topic.withAttributes(
+                        TopicAttributes.apply(topic, before == null ? Map.of() : before.attributes()));
                 if (!after.equals(before)) {
                     changed.put(topic.name(), after);
                     changes.add(new Change(before, after));
@@ -382,26 +373,6 @@ public final class Topics {
             store(wanted.size() == 1 ? "topic[" + wanted.get(0).name() + "]" : wanted.size() + " topics", changed);
         }
         return changes;
-    }
-
-    private static Map<String, Set<String>> allowedAttributes(TopicConfig topic) {
-        String name = Deduplication.WINDOW_ATTRIBUTE;
-        String window =
-                topic.attributes().getOrDefault("+" + name, topic.attributes().getOrDefault(name, "off"));
-        long millis = Deduplication.parseWindow(window);
-        boolean holdsRetries =
-                topic.name().startsWith(Names.RETRY) || topic.name().startsWith(Names.DEAD_LETTERS);
-        if (millis < 0 || (millis > 0 && holdsRetries)) {
-            throw new RequestFailed(
-                    ResponseCode.INVALID_PARAMETER,
-                    "topic[" + topic.name() + "]: attribute[" + name + "] cannot be [" + Quoted.bounded(window) + "]; "
-                            + (millis < 0
-                                    ? "use 1s to 24h, such as 30s, 10m or 2h, or off"
-                                    : "retries and dead letters are not duplicates"));
-        }
-        Map<String, Set<String>> allowed = new TreeMap<>(ATTRIBUTES);
-        allowed.put(name, Set.of(window));
-        return allowed;
     }
 
     /** Sets a check of all changes by {@link #putAll}, which throws to refuse them. Not part of the public API. */

@@ -93,15 +93,7 @@ public final class TopicAdmin {
     /** Creates the topic where it is missing. Fails on a broker that has it with other settings. */
     public List<Outcome> create(Scope scope, String topic, TopicChange settings) {
         ResourceNames.checkTopic(topic);
-        TopicConfig wanted = settings.applyTo(new TopicConfig(
-                topic,
-                DEFAULT_QUEUES,
-                DEFAULT_QUEUES,
-                Permission.READ | Permission.WRITE,
-                0,
-                false,
-                "SINGLE_TAG",
-                Map.of()));
+        TopicConfig wanted = settings.applyTo(defaults(topic));
         Partial<Map<BrokerClient, Map<String, TopicConfig>>> tables = discovery.query(scope, BrokerClient::topics);
         scope.requireOneCluster(tables);
         return discovery.change(tables, (broker, topics) -> {
@@ -115,6 +107,19 @@ public final class TopicAdmin {
             }
             return "already exists with " + text(existing);
         });
+    }
+
+    /** The settings of a new topic. */
+    public static TopicConfig defaults(String topic) {
+        return new TopicConfig(
+                topic,
+                DEFAULT_QUEUES,
+                DEFAULT_QUEUES,
+                Permission.READ | Permission.WRITE,
+                0,
+                false,
+                "SINGLE_TAG",
+                Map.of());
     }
 
     /** Whether a change would hide queues, and their messages, from consumers. */

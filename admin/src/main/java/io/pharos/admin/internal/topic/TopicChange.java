@@ -26,7 +26,8 @@ public record TopicChange(
         return equals(new TopicChange(null, null, null, null, Map.of()));
     }
 
-    TopicConfig applyTo(TopicConfig topic) {
+    /** Throws if it would leave more write queues than read queues. */
+    public TopicConfig applyTo(TopicConfig topic) {
         Map<String, String> merged = new TreeMap<>(topic.attributes());
         merged.putAll(attributes);
         TopicConfig changed = new TopicConfig(

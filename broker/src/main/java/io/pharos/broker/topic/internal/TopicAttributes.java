@@ -1,0 +1,53 @@
+package io.pharos.broker.topic.internal;
+
+import io.pharos.protocol.broker.AttributeChanges;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The attributes that a topic may have. */
+public final class TopicAttributes {
+    /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
+    private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
+            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED"),
+            "cleanup.policy", Set.of("DELETE"),
+            "queue.type", Set.of("SimpleCQ"));
+
+    private TopicAttributes() {}
+
+    /**
+     * The attributes after a request, whose own attributes are changes.
+     *
+     * @throws RequestFailed 29 for an attribute or a value that this broker does not support
+     */
+    public static Map<String, String> apply(TopicConfig request, Map<String, String> before) {
+        return AttributeChanges.apply(
+                "topic[" + request.name() + "]", before, request.attributes(), allowedAttributes(request));
+    }
+
+    private static Map<String, Set<String>> allowedAttributes(TopicConfig topic) {
+        String name = Deduplication.WINDOW_ATTRIBUTE;
+        String window =
+                topic.attributes().getOrDefault("+" + name, topic.attributes().getOrDefault(name, "off"));
+        long millis = Deduplication.parseWindow(window);
+        boolean holdsRetries =
+                topic.name().startsWith(Names.RETRY) || topic.name().startsWith(Names.DEAD_LETTERS);
+        if (millis < 0 || (millis > 0 && holdsRetries)) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic[" + topic.name() + "]: attribute[" + name + "] cannot be [" + Quoted.bounded(window) + "]; "
+                            + (millis < 0
+                                    ? "use 1s to 24h, such as 30s, 10m or 2h, or off"
+                                    : "retries and dead letters are not duplicates"));
+        }
+        Map<String, Set<String>> allowed = new TreeMap<>(ATTRIBUTES);
+        allowed.put(name, Set.of(window));
+        return allowed;
+    }
+}
