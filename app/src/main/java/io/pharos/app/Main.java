@@ -2,6 +2,8 @@ package io.pharos.app;
 
 import io.pharos.app.internal.access.AclCommand;
 import io.pharos.app.internal.access.UserCommand;
+import io.pharos.app.internal.apply.ApplyCommand;
+import io.pharos.app.internal.apply.ExportCommand;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.cli.Times;
@@ -120,6 +122,8 @@ public final class Main {
         commands.put("quota", QuotaCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("acl", AclCommand::new);
+        commands.put("export", ExportCommand::new);
+        commands.put("apply", ApplyCommand::new);
         commands.put("cluster", ClusterCommand::new);
         commands.put("replica", ReplicaCommand::new);
         commands.put("doctor", DoctorCommand::new);

@@ -1,0 +1,135 @@
+package io.pharos.app.internal.apply;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Examples;
+import io.pharos.app.internal.cli.DestructiveCommand;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.internal.access.RotateSecret;
+import io.pharos.server.internal.TextFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code pharos apply}. */
+@Command(
+        name = "apply",
+        description = "Creates and changes topics, groups, users, rights and quotas to match a YAML file.")
+public final class ApplyCommand extends DestructiveCommand {
+    private static final int MAX_NAMES = 10;
+
+    @Option(
+            names = {"-f", "--file"},
+            required = true,
+            paramLabel = "FILE",
+            description = "The file, or '-' for standard input.")
+    private Path file = Path.of("");
+
+    @Option(names = "--dry-run", description = "Shows the changes, and makes none.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--prune",
+            description = "Also deletes what the file's sections do not list, and removes read queues. Asks first.")
+    private boolean prune;
+
+    @Option(
+            names = "--overlap",
+            paramLabel = "DURATION",
+            description = "How long a user's previous secret stays valid if it changes. Default: 24h.")
+    private Duration overlap = Duration.ofDays(1);
+
+    @Option(
+            names = {"-c", "--cluster"},
+            paramLabel = "CLUSTER",
+            description = "The cluster, if the name servers know several.")
+    private @Nullable String cluster;
+
+    @Override
+    protected int run() throws IOException {
+        if (overlap.toMillis() > RotateSecret.MAX_OVERLAP_MILLIS) {
+            throw usage("--overlap may be at most 365d");
+        }
+        ClusterFile wanted = read();
+        Credential credential = connection().credential();
+        String caller = credential == null ? null : credential.accessKey();
+        Planner planner = new Planner(admin(), BrokerState.read(admin(), new Scope(cluster, List.of())));
+        List<Change> changes = new ArrayList<>(planner.plan(wanted, new UserPlanner(overlap, caller)));
+        List<Change> deletions = planner.deletions(wanted, caller);
+        if (prune) {
+            changes.addAll(deletions);
+        } else if (!deletions.isEmpty()) {
+            output().notice("not in the file, and kept without --prune: " + subjects(deletions));
+        }
+        changes.forEach(change -> output().line(change.line()));
+        List<Change> destructive = changes.stream().filter(Change::destructive).toList();
+        if (!destructive.isEmpty() && !prune) {
+            return fail("nothing was changed: fewer read queues would hide messages of " + subjects(destructive)
+                    + "; add --prune to do so");
+        }
+        if (!destructive.isEmpty() && !dryRun) {
+            confirm("delete or shrink " + subjects(destructive));
+        }
+        return finish(changes);
+    }
+
+    private ClusterFile read() {
+        boolean piped = file.toString().equals("-");
+        try {
+            String text = piped ? new String(environment().in().readAllBytes(), UTF_8) : TextFiles.read(file);
+            Path directory = piped
+                    ? Path.of("")
+                    : Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
+            return new ClusterFileReader(directory, environment().variables())
+                    .read(piped ? "standard input" : file.toString(), text);
+        } catch (IOException failure) {
+            throw AdminException.rejected("cannot read " + file + ": " + failure);
+        }
+    }
+
+    private static String subjects(List<Change> changes) {
+        return Examples.of(changes.stream().map(Change::subject).distinct().toList(), MAX_NAMES);
+    }
+
+    /** Stops at the first failure, because later steps may rely on earlier ones. */
+    private int finish(List<Change> changes) {
+        int applied = 0;
+        String failure = null;
+        while (!dryRun && applied < changes.size() && failure == null) {
+            Change change = changes.get(applied);
+            try {
+                change.apply().run();
+                applied++;
+            } catch (AdminException refused) {
+                failure = change.subject() + " on " + change.broker() + " failed: " + refused.getMessage() + ". "
+                        + applied + " of " + changes.size()
+                        + " changes were made; fix the cause and run the command again";
+            }
+        }
+        if (output().isJson()) {
+            output().json(new TreeMap<>(Map.of(
+                    "ok",
+                    failure == null,
+                    "applied",
+                    applied,
+                    "changes",
+                    changes.stream().map(Change::view).toList())));
+        } else if (failure == null) {
+            output().line(
+                            changes.isEmpty()
+                                    ? "No changes."
+                                    : (dryRun ? "Changes to make: " : "Changes made: ") + changes.size());
+        }
+        return failure == null ? DONE : fail(failure);
+    }
+}

@@ -1,0 +1,63 @@
+package io.pharos.app.internal.apply;
+
+import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a file can describe of one broker group, without system topics and groups, and without the accounts of files.
+ *
+ * @param quotas null if the broker does not support them
+ */
+record BrokerState(
+        BrokerClient broker,
+        Map<String, TopicConfig> topics,
+        Map<String, GroupConfig> groups,
+        Map<String, UserDetails> users,
+        @Nullable Map<QuotaSubject, Quota> quotas) {
+    /** Throws unless every server responds, because a partial view would give a wrong file or plan. */
+    static List<BrokerState> read(AdminClient client, Scope scope) {
+        Partial<Map<BrokerClient, BrokerState>> all = new Discovery(client).query(scope, BrokerState::of);
+        all.requireComplete();
+        scope.requireOneCluster(all);
+        return List.copyOf(all.value().values());
+    }
+
+    private static BrokerState of(BrokerClient broker) {
+        Map<String, TopicConfig> topics = new TreeMap<>(broker.topics());
+        topics.keySet().removeIf(topic -> !ResourceNames.isUserTopic(topic, broker.ref()));
+        Map<String, GroupConfig> groups = new TreeMap<>(broker.groups());
+        groups.keySet().removeIf(ResourceNames::isSystemGroup);
+        Map<String, UserDetails> users = new TreeMap<>();
+        BrokerUsers.of(broker).list().stream()
+                .filter(BrokerUsers::isUser)
+                .forEach(user -> users.put(user.name(), user));
+        Map<QuotaSubject, Quota> quotas = QuotaAdmin.read(broker)
+                .map(all -> all.stream().collect(Collectors.toMap(Quota::subject, quota -> quota)))
+                .orElse(null);
+        return new BrokerState(broker, topics, groups, users, quotas);
+    }
+
+    String name() {
+        return broker.name();
+    }
+
+    Map<QuotaSubject, Quota> quotasOrNone() {
+        return quotas == null ? Map.of() : quotas;
+    }
+}

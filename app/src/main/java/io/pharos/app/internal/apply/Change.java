@@ -1,0 +1,47 @@
+package io.pharos.app.internal.apply;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One step of a plan.
+ *
+ * @param broker the group that it changes; {@code all} for the deletion of a topic or a consumer group
+ * @param destructive whether it deletes something, or hides messages
+ */
+record Change(Kind action, String subject, String broker, String detail, boolean destructive, Runnable apply) {
+    enum Kind {
+        CREATE("+"),
+        UPDATE("~"),
+        DELETE("-");
+
+        private final String symbol;
+
+        Kind(String symbol) {
+            this.symbol = symbol;
+        }
+    }
+
+    /** For JSON output. */
+    record View(Kind action, String subject, String broker, String detail) {}
+
+    View view() {
+        return new View(action, subject, broker, detail);
+    }
+
+    String line() {
+        return action.symbol + " " + subject + " on " + broker + (detail.isEmpty() ? "" : ": " + detail);
+    }
+
+    /** The settings that differ, such as {@code queues 4 -> 8}. Empty if none does. */
+    static String difference(Map<String, Object> before, Map<String, Object> after) {
+        return Stream.concat(after.keySet().stream(), before.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+                .map(key -> key + " " + (before.isEmpty() ? "" : before.getOrDefault(key, "none") + " -> ")
+                        + after.getOrDefault(key, "none"))
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,181 @@
+package io.pharos.app.internal.apply;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.access.AclAction;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.route.TopicConfig;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+
+/** Writes the file that describes a cluster. Applying it changes nothing, unless groups differ in a user or a quota. */
+final class Exporter {
+    private final List<BrokerState> brokers;
+    private final Consumer<String> notices;
+
+    Exporter(List<BrokerState> brokers, Consumer<String> notices) {
+        this.brokers = brokers;
+        this.notices = notices;
+    }
+
+    static String toYaml(Map<String, Object> file) {
+        return new Dump(DumpSettings.builder()
+                        .setDefaultFlowStyle(FlowStyle.AUTO)
+                        .setSplitLines(false)
+                        .build())
+                .dumpToString(file);
+    }
+
+    Map<String, Object> export() {
+        Map<String, Object> file = new LinkedHashMap<>();
+        file.put("topics", placed("topic", BrokerState::topics, Exporter::topic));
+        file.put("groups", placed("group", BrokerState::groups, Exporter::group));
+        file.put("users", shared(BrokerState::users, Exporter::user, name -> "user " + name));
+        Map<String, Object> quotas = new LinkedHashMap<>();
+        Map<String, Object> users = new TreeMap<>();
+        Map<String, Object> topics = new TreeMap<>();
+        shared(BrokerState::quotasOrNone, Exporter::limits, subject -> "the quota of " + subject)
+                .forEach((subject, limits) -> {
+                    if (subject.equals(QuotaSubject.DEFAULT_USER)) {
+                        quotas.put("default", limits);
+                    } else {
+                        (subject.kind() == QuotaSubject.Kind.USER ? users : topics).put(subject.name(), limits);
+                    }
+                });
+        quotas.put("users", users);
+        quotas.put("topics", topics);
+        file.put("quotas", quotas);
+        return file;
+    }
+
+    private <K extends Comparable<K>, T> Map<K, Map<String, Map<String, Object>>> byName(
+            Function<BrokerState, Map<K, T>> table, Function<T, Map<String, Object>> settings) {
+        Map<K, Map<String, Map<String, Object>>> all = new TreeMap<>();
+        brokers.forEach(broker -> table.apply(broker)
+                .forEach((name, item) -> all.computeIfAbsent(name, first -> new LinkedHashMap<>())
+                        .put(broker.name(), settings.apply(item))));
+        return all;
+    }
+
+    /** Items that some groups may lack. A setting in which groups differ is left out, so that it stays as it is. */
+    private <T> Map<String, Object> placed(
+            String kind, Function<BrokerState, Map<String, T>> table, Function<T, Map<String, Object>> settings) {
+        Map<String, Object> section = new LinkedHashMap<>();
+        byName(table, settings).forEach((name, byBroker) -> {
+            Map<String, Object> common =
+                    new LinkedHashMap<>(byBroker.values().iterator().next());
+            byBroker.values().forEach(other -> common.entrySet().retainAll(other.entrySet()));
+            if (byBroker.values().stream().anyMatch(own -> own.size() > common.size())) {
+                notices.accept(kind + " " + name + " has different settings on " + byBroker.keySet()
+                        + "; the file leaves those out");
+            }
+            if (byBroker.size() < brokers.size()) {
+                common.put("brokers", new ArrayList<>(byBroker.keySet()));
+            }
+            section.put(name, common);
+        });
+        return section;
+    }
+
+    /** Items that all groups should have alike. */
+    private <K extends Comparable<K>, T> Map<K, Object> shared(
+            Function<BrokerState, Map<K, T>> table,
+            Function<T, Map<String, Object>> settings,
+            Function<K, String> label) {
+        Map<K, Object> section = new LinkedHashMap<>();
+        byName(table, settings).forEach((name, byBroker) -> {
+            Map.Entry<String, Map<String, Object>> first =
+                    byBroker.entrySet().iterator().next();
+            if (byBroker.size() < brokers.size()
+                    || Set.copyOf(byBroker.values()).size() > 1) {
+                notices.accept(
+                        label.apply(name) + " is not the same on all brokers; the file has it as on " + first.getKey());
+            }
+            section.put(name, first.getValue());
+        });
+        return section;
+    }
+
+    static Map<String, Object> topic(TopicConfig topic) {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        if (topic.readQueues() == topic.writeQueues() && topic.readQueues() > 0) {
+            settings.put("queues", topic.readQueues());
+        } else if (topic.writeQueues() > 0 && topic.writeQueues() < topic.readQueues()) {
+            settings.put("readQueues", topic.readQueues());
+            settings.put("writeQueues", topic.writeQueues());
+        }
+        settings.put("permission", Permissions.format(topic.permission()));
+        settings.put("ordered", topic.order());
+        settings.put("attributes", new TreeMap<>(topic.attributes()));
+        return settings;
+    }
+
+    static Map<String, Object> group(GroupConfig group) {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        if (group.retryMaxTimes() >= 0) {
+            settings.put("maxRetries", group.retryMaxTimes());
+        }
+        settings.put("ordered", group.consumeMessageOrderly());
+        settings.put("enabled", group.consumeEnable());
+        settings.put("broadcast", group.consumeBroadcastEnable());
+        return settings;
+    }
+
+    private static Map<String, Object> user(UserDetails user) {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        settings.put(
+                "secret",
+                new TreeMap<>(Map.of("file", "secrets/" + URLEncoder.encode(user.name(), UTF_8), "optional", true)));
+        settings.put("super", user.user().isSuper());
+        settings.put("enabled", user.user().isEnabled());
+        settings.put(
+                "rights",
+                user.entries().stream()
+                        .sorted(Comparator.comparing(AclEntry::policy)
+                                .thenComparing(entry -> entry.resource().toString()))
+                        .map(Exporter::right)
+                        .collect(Collectors.toCollection(ArrayList::new)));
+        return settings;
+    }
+
+    private static Map<String, Object> right(AclEntry entry) {
+        Map<String, Object> right = new LinkedHashMap<>();
+        right.put(
+                entry.allow() ? "allow" : "deny",
+                new ArrayList<>(
+                        entry.actions().stream().map(AclAction::toString).toList()));
+        right.put("resource", entry.resource().toString());
+        if (!entry.sourceIps().isEmpty()) {
+            right.put("from", new ArrayList<>(entry.sourceIps()));
+        }
+        if (entry.policy() == AclEntry.Policy.DEFAULT) {
+            right.put("policy", "default");
+        }
+        return right;
+    }
+
+    static Map<String, Object> limits(Quota quota) {
+        Map<String, Object> limits = new LinkedHashMap<>();
+        quota.limits()
+                .forEach((limit, value) -> limits.put(limit.key(), value == Limit.UNLIMITED ? "unlimited" : value));
+        return limits;
+    }
+}

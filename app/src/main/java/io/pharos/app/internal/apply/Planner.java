@@ -1,0 +1,216 @@
+package io.pharos.app.internal.apply;
+
+import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.broker.topic.internal.TopicAttributes;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.route.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a file with a cluster. It changes nothing, and throws for every fault that it can foresee. */
+final class Planner {
+    private final AdminClient client;
+    private final List<BrokerState> brokers;
+    private final List<Change> changes = new ArrayList<>();
+
+    Planner(AdminClient client, List<BrokerState> brokers) {
+        this.client = client;
+        this.brokers = brokers;
+    }
+
+    /** In an order in which clients never find a topic before its group, user and quota. */
+    List<Change> plan(ClusterFile file, UserPlanner users) {
+        if (file.groups() != null) {
+            file.groups()
+                    .forEach((name, group) ->
+                            select(group.source(), group.brokers()).forEach(broker -> planGroup(broker, name, group)));
+        }
+        if (file.users() != null) {
+            changes.addAll(users.plan(brokers, file.users().values()));
+        }
+        if (file.quotas() != null) {
+            file.quotas().values().forEach(limits -> brokers.forEach(broker -> planQuota(broker, limits)));
+        }
+        if (file.topics() != null) {
+            file.topics()
+                    .forEach((name, topic) ->
+                            select(topic.source(), topic.brokers()).forEach(broker -> planTopic(broker, name, topic)));
+        }
+        return List.copyOf(changes);
+    }
+
+    /** The deletions of what the file's sections do not list. {@code caller} is the user that runs the command. */
+    List<Change> deletions(ClusterFile file, @Nullable String caller) {
+        String cluster = brokers.get(0).broker().ref().cluster();
+        List<Change> deletions = new ArrayList<>();
+        unlisted(file.topics(), brokers, BrokerState::topics)
+                .forEach(topic -> deletions.add(deletion(
+                        "topic " + topic,
+                        "all",
+                        "with its messages",
+                        () -> require(new TopicAdmin(client).delete(cluster, topic)))));
+        unlisted(file.groups(), brokers, BrokerState::groups)
+                .forEach(group -> deletions.add(deletion(
+                        "group " + group,
+                        "all",
+                        "with its offsets and dead letters",
+                        () -> require(new GroupAdmin(client).delete(cluster, group)))));
+        for (BrokerState broker : brokers) {
+            unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone)
+                    .forEach(subject -> deletions.add(deletion(
+                            "quota of " + subject,
+                            broker.name(),
+                            "",
+                            () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
+            unlisted(file.users(), List.of(broker), BrokerState::users)
+                    .filter(user -> !user.equals(caller))
+                    .forEach(user -> deletions.add(deletion(
+                            "user " + user,
+                            broker.name(),
+                            "",
+                            () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user)))));
+        }
+        return deletions;
+    }
+
+    private static <K extends Comparable<K>> Stream<K> unlisted(
+            @Nullable Map<K, ?> section, List<BrokerState> states, Function<BrokerState, Map<K, ?>> table) {
+        return section == null
+                ? Stream.empty()
+                : states.stream()
+                        .flatMap(state -> table.apply(state).keySet().stream())
+                        .distinct()
+                        .filter(name -> !section.containsKey(name))
+                        .sorted();
+    }
+
+    private static Change deletion(String subject, String broker, String detail, Runnable apply) {
+        return new Change(Change.Kind.DELETE, subject, broker, detail, true, apply);
+    }
+
+    private static void require(List<Outcome> outcomes) {
+        new Partial<>(
+                        outcomes,
+                        outcomes.stream().filter(outcome -> !outcome.ok()).toList())
+                .requireComplete();
+    }
+
+    private List<BrokerState> select(YamlValue source, List<String> names) {
+        List<String> known = brokers.stream().map(BrokerState::name).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw source.invalid(AdminException.notFound("broker", name, known, "see 'pharos cluster'")
+                        .getMessage());
+            }
+        }
+        return brokers.stream()
+                .filter(broker -> names.isEmpty() || names.contains(broker.name()))
+                .toList();
+    }
+
+    private void add(
+            String subject,
+            BrokerState broker,
+            Map<String, Object> before,
+            Map<String, Object> after,
+            boolean destructive,
+            Runnable apply) {
+        String detail = Change.difference(before, after);
+        if (!detail.isEmpty()) {
+            changes.add(new Change(
+                    before.isEmpty() ? Change.Kind.CREATE : Change.Kind.UPDATE,
+                    subject,
+                    broker.name(),
+                    detail,
+                    destructive,
+                    apply));
+        }
+    }
+
+    private void planTopic(BrokerState broker, String name, ClusterFile.Topic wanted) {
+        if (!ResourceNames.isUserTopic(name, broker.broker().ref())) {
+            throw wanted.source().invalid(name + " is a system, retry or dead-letter topic; remove it from the file");
+        }
+        TopicConfig existing = broker.topics().get(name);
+        TopicConfig before = existing == null ? TopicAdmin.defaults(name) : existing;
+        Map<String, String> attributes = Objects.requireNonNullElse(wanted.attributes(), before.attributes());
+        Map<String, String> edits = new TreeMap<>();
+        attributes.forEach((key, value) -> edits.put("+" + key, value));
+        before.attributes().keySet().stream()
+                .filter(key -> !attributes.containsKey(key))
+                .forEach(key -> edits.put("-" + key, ""));
+        TopicConfig request =
+                wanted.source().checked(() -> wanted.settings().applyTo(before).withAttributes(edits));
+        TopicConfig after = request.withAttributes(
+                wanted.source().checked(() -> TopicAttributes.apply(request, before.attributes())));
+        add(
+                "topic " + name,
+                broker,
+                existing == null ? Map.of() : Exporter.topic(existing),
+                Exporter.topic(after),
+                existing != null && after.readQueues() < existing.readQueues(),
+                () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
+    }
+
+    private void planGroup(BrokerState broker, String name, ClusterFile.Group wanted) {
+        GroupConfig existing = broker.groups().get(name);
+        GroupConfig before = existing == null ? GroupConfig.of(name) : existing;
+        GroupConfig after = new GroupConfig(
+                name,
+                Objects.requireNonNullElse(wanted.enabled(), before.consumeEnable()),
+                before.consumeFromMinEnable(),
+                Objects.requireNonNullElse(wanted.broadcast(), before.consumeBroadcastEnable()),
+                Objects.requireNonNullElse(wanted.ordered(), before.consumeMessageOrderly()),
+                before.retryQueueNums(),
+                Objects.requireNonNullElse(wanted.maxRetries(), before.retryMaxTimes()),
+                before.brokerId(),
+                before.whichBrokerWhenConsumeSlowly(),
+                before.notifyConsumerIdsChangedEnable(),
+                before.groupSysFlag(),
+                before.consumeTimeoutMinute(),
+                before.attributes(),
+                before.others());
+        add(
+                "group " + name,
+                broker,
+                existing == null ? Map.of() : Exporter.group(existing),
+                Exporter.group(after),
+                false,
+                () -> broker.broker().putGroup(after));
+    }
+
+    private void planQuota(BrokerState broker, ClusterFile.Limits wanted) {
+        if (broker.quotas() == null) {
+            throw wanted.source()
+                    .invalid(broker.name() + " does not support quotas; upgrade it, or remove them from the file");
+        }
+        Quota after = wanted.quota();
+        Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));
+        Set<Limit> removed = before.without(after.limits().keySet()).limits().keySet();
+        add("quota of " + after.subject(), broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
+            broker.broker().call(new SetQuota(after));
+            if (!removed.isEmpty()) {
+                broker.broker().call(new DeleteQuota(after.subject(), removed));
+            }
+        });
+    }
+}

@@ -1,0 +1,164 @@
+package io.pharos.app.internal.apply;
+
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.base.internal.NearestName;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+/** A value of a YAML file that knows its line. Every fault becomes an {@link AdminException} with that line. */
+record YamlValue(String file, Node node, int line) {
+    private static final int MAX_CHARS = 64 << 20;
+
+    /** Empty for a file without content. */
+    static Optional<YamlValue> parse(String file, String text) {
+        try {
+            LoadSettings settings = LoadSettings.builder()
+                    .setCodePointLimit(MAX_CHARS)
+                    .setMaxAliasesForCollections(100_000)
+                    .build();
+            return new Compose(settings)
+                    .composeString(text)
+                    .map(root -> new YamlValue(file, root, lineOf(root.getStartMark())));
+        } catch (MarkedYamlEngineException syntax) {
+            String problem = String.valueOf(syntax.getProblem());
+            String hint = problem.contains("TAB")
+                    ? "indent with spaces"
+                    : String.valueOf(syntax.getContext()).contains("alias")
+                            ? "quote a value that starts with *"
+                            : "check the indentation, colons and quotes";
+            throw AdminException.rejected(
+                    file + ", line " + lineOf(syntax.getProblemMark()) + ": " + Quoted.bounded(problem) + "; " + hint);
+        } catch (YamlEngineException unusable) {
+            throw AdminException.rejected(
+                    file + " is not YAML: " + Quoted.bounded(String.valueOf(unusable.getMessage())));
+        }
+    }
+
+    private static int lineOf(Optional<Mark> mark) {
+        return mark.map(found -> found.getLine() + 1).orElse(1);
+    }
+
+    AdminException invalid(String cause) {
+        return AdminException.rejected(file + ", line " + line + ": " + cause);
+    }
+
+    /** Runs a check of this value, and adds the line to its refusal. */
+    <T> T checked(Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (RequestFailed refusal) {
+            throw invalid(refusal.remark());
+        } catch (AdminException | IllegalArgumentException refusal) {
+            String cause = String.valueOf(refusal.getMessage());
+            throw cause.startsWith(file + ", line ") ? AdminException.rejected(cause) : invalid(cause);
+        }
+    }
+
+    boolean isEmpty() {
+        return node instanceof ScalarNode scalar
+                && scalar.isPlain()
+                && scalar.getValue().matches("|~|null");
+    }
+
+    boolean isMap() {
+        return node instanceof MappingNode;
+    }
+
+    /** The members in their order, each with the line of its key. {@code <<} merges another mapping. */
+    Map<String, YamlValue> members() {
+        Map<String, YamlValue> members = new LinkedHashMap<>();
+        if (isEmpty()) {
+            return members;
+        }
+        if (!(node instanceof MappingNode mapping) || mapping.isRecursive()) {
+            throw invalid("keys are expected here, each with a colon and a space");
+        }
+        Map<String, YamlValue> merged = new LinkedHashMap<>();
+        for (NodeTuple member : mapping.getValue()) {
+            int keyLine = lineOf(member.getKeyNode().getStartMark());
+            String key = new YamlValue(file, member.getKeyNode(), keyLine).text();
+            YamlValue value = new YamlValue(file, member.getValueNode(), keyLine);
+            if (key.equals("<<")) {
+                merged.putAll(value.members());
+            } else if (members.put(key, value) != null) {
+                throw value.invalid("[" + Quoted.bounded(key) + "] appears twice");
+            }
+        }
+        merged.forEach(members::putIfAbsent);
+        return members;
+    }
+
+    /** The same, if there are no other keys than these. */
+    Map<String, YamlValue> members(String... known) {
+        Map<String, YamlValue> members = members();
+        members.forEach((key, value) -> {
+            if (!List.of(known).contains(key)) {
+                throw value.invalid("unknown key [" + Quoted.bounded(key) + "]; "
+                        + NearestName.of(key, List.of(known))
+                                .map(nearest -> "did you mean " + nearest + "?")
+                                .orElse("use " + String.join(", ", known)));
+            }
+        });
+        return members;
+    }
+
+    List<YamlValue> items() {
+        if (isEmpty()) {
+            return List.of();
+        }
+        if (!(node instanceof SequenceNode sequence)) {
+            throw invalid("a list is expected; start each item with a dash and a space");
+        }
+        return sequence.getValue().stream()
+                .map(item -> new YamlValue(file, item, lineOf(item.getStartMark())))
+                .toList();
+    }
+
+    /** A list of at least one text, or one text with commas. */
+    List<String> texts() {
+        List<String> texts = node instanceof ScalarNode
+                ? Stream.of(text().split(",", -1)).map(String::strip).toList()
+                : items().stream().map(YamlValue::text).toList();
+        if (texts.isEmpty() || texts.contains("")) {
+            throw invalid("a value is missing; give one, or remove the key");
+        }
+        return texts;
+    }
+
+    String text() {
+        if (!(node instanceof ScalarNode scalar) || scalar.getValue().isEmpty()) {
+            throw invalid("a single value is expected");
+        }
+        return scalar.getValue();
+    }
+
+    boolean flag() {
+        if (!text().matches("(?i)true|false|yes|no")) {
+            throw invalid("[" + Quoted.bounded(text()) + "] must be true or false");
+        }
+        return text().matches("(?i)true|yes");
+    }
+
+    int count() {
+        if (!text().matches("[0-9]{1,9}")) {
+            throw invalid("[" + Quoted.bounded(text()) + "] must be a whole number that is not negative");
+        }
+        return Integer.parseInt(text());
+    }
+}

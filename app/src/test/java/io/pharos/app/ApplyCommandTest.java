@@ -1,0 +1,157 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.app.internal.cli.Environment;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pharos apply} and {@code pharos export}, with the example of the manual, on two broker groups. */
+class ApplyCommandTest {
+    @TempDir
+    private Path directory;
+
+    private TestCluster cluster;
+    private String example;
+    private String secret = "first";
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(directory, 1);
+        cluster.startBroker("broker-a");
+        cluster.startBroker("broker-b");
+        example = Files.readString(Path.of("../docs/apply.md"))
+                .split("```", -1)[1]
+                .replaceFirst("yaml\n", "");
+        Files.writeString(Files.createDirectory(directory.resolve("secrets")).resolve("billing"), "billing-secret\n");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private String apply(int code, String text, String options) throws IOException {
+        Path file = Files.writeString(directory.resolve("cluster.yaml"), text);
+        Map<String, String> variables = Map.of("NAMESRV_ADDR", cluster.addresses(), "SHOP_SECRET", secret);
+        TestCluster.Result result = TestCluster.run(
+                new Environment(variables, InputStream.nullInputStream(), false, false),
+                "apply --timeout 1m -f " + file + options);
+        assertThat(result.code()).as("%s", result).isEqualTo(code);
+        return result.out() + result.err();
+    }
+
+    @Test
+    void secondRunAndExportedFileChangeNothing() throws Exception {
+        String empty = cluster.ok("export");
+        assertThat(apply(0, example, " --dry-run"))
+                .contains("+ topic orders on broker-b: queues 4", "Changes to make: 14");
+        assertThat(cluster.ok("export")).isEqualTo(empty);
+
+        assertThat(apply(0, example, "")).endsWith("Changes made: 14\n").doesNotContain("billing-secret");
+        assertThat(apply(0, example, "")).isEqualTo("No changes.\n");
+        assertThat(cluster.ok("acl check shop Pub Topic:orders --from 10.1.0.1"))
+                .contains("broker-b allow");
+        assertThat(cluster.ok("quota list")).contains("shop", "5000");
+
+        cluster.ok("topic create 007 -b broker-b --read-queues 4 --write-queues 2");
+        cluster.ok("topic update audit -b broker-a --queues 16");
+        cluster.ok("user create true");
+        cluster.ok("acl deny true All * --default");
+        String exported = exported();
+        assertThat(exported).doesNotContain("first", "billing-secret");
+        assertThat(apply(0, exported, " --prune")).isEqualTo("No changes.\n");
+        assertThat(apply(0, cluster.ok("export -o json"), " --prune")).isEqualTo("No changes.\n");
+    }
+
+    /** With its indentation. */
+    private String exported() {
+        StringWriter out = new StringWriter();
+        assertThat(Main.run(
+                        new PrintWriter(out, true),
+                        new PrintWriter(new StringWriter()),
+                        "export",
+                        "--timeout=1m",
+                        "-n",
+                        cluster.addresses()))
+                .isZero();
+        return out.toString();
+    }
+
+    @Test
+    void changesAreShownAsDifferences() throws Exception {
+        apply(0, example, "");
+        secret = "second";
+        String changed = example.replace("queues: 4", "queues: 8")
+                .replace("{dedup.window: 10m}", "{message.type: FIFO}")
+                .replace("maxRetries: 5", "ordered: true")
+                .replace("allow: Sub, resource: \"Group:billing\"", "allow: [Sub, Get], resource: \"Group:bill*\"")
+                .replace(", bytesIn: 10MiB", "");
+
+        assertThat(apply(0, changed, ""))
+                .contains(
+                        "~ topic orders on broker-a: queues 4 -> 8, attributes {dedup.window=10m} -> {message.type=FIFO}")
+                .contains("~ group billing on broker-b: ordered false -> true\n")
+                .contains(
+                        "~ user billing on broker-a: set Allow Sub,Get on Group:bill*",
+                        "remove Allow Sub on Group:billing")
+                .contains("~ user shop on broker-a: new secret, the previous one ends in 24h")
+                .contains("~ quota of user shop on broker-a: bytesIn 10485760 -> none");
+        assertThat(apply(0, changed, "")).isEqualTo("No changes.\n");
+    }
+
+    @Test
+    void deletingNeedsTheFlagAndAConfirmation() throws Exception {
+        apply(0, example, "");
+        String before = exported();
+        String smaller = "topics:\n  orders:\nusers:\nquotas:\n";
+
+        assertThat(apply(0, smaller, "")).contains("No changes.", "kept without --prune: topic audit");
+        assertThat(apply(2, smaller, " --prune")).contains("confirmation required");
+        assertThat(apply(1, smaller.replace("orders:", "orders: {queues: 2}"), " --yes"))
+                .contains("would hide messages of topic orders");
+        assertThat(exported()).isEqualTo(before);
+
+        assertThat(apply(0, smaller, " --prune --yes")).contains("- topic audit on all", "- user shop on broker-b");
+        assertThat(exported()).contains("orders:", "billing:").doesNotContain("audit", "shop", "connections");
+    }
+
+    @Test
+    void faultyFileChangesNothingAndNamesTheLine() throws Exception {
+        String before = exported();
+        List<List<String>> faults = List.of(
+                List.of("queues: 4", "queus: 4", "line 3: unknown key [queus]; did you mean queues?"),
+                List.of("queues: 4", "queues: 0", "line 2: the number of queues must be 1 to"),
+                List.of("  audit:", "  orders:", "line 5: [orders] appears twice"),
+                List.of("  audit:", "\taudit:", "line 5: "),
+                List.of("  audit:", "  audit: {brokers: broker-c}", "line 5: broker 'broker-c' does not exist"),
+                List.of("  audit:", "  TBW102:", "line 5: TBW102 is a system"),
+                List.of("10m}", "10 years}", "line 2: topic[orders]: attribute[dedup.window] cannot be"),
+                List.of("{env: SHOP_SECRET}", "hunter2", "line 11: a secret must be a reference"),
+                List.of("SHOP_SECRET", "OTHER", "line 11: the variable OTHER is not set"),
+                List.of(
+                        "SHOP_SECRET",
+                        "OTHER, optional: true",
+                        "line 10: user shop is new on broker-a and needs its secret"),
+                List.of("allow: Pub", "allow: Write", "line 13: unknown action [Write]"),
+                List.of("[10.1.0.0/16]", "[]", "line 13: a value is missing"),
+                List.of("10MiB", "10MB", "line 22: [10MB] is no amount"));
+        for (List<String> fault : faults) {
+            assertThat(apply(1, example.replace(fault.get(0), fault.get(1)), ""))
+                    .contains("cluster.yaml, " + fault.get(2))
+                    .doesNotContain("hunter2");
+        }
+        assertThat(apply(1, "# nothing\n", " --prune --yes")).contains("is empty");
+        assertThat(exported()).isEqualTo(before);
+    }
+}
