@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.interop.peer.ChildJvm;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,8 +106,8 @@ class StandaloneClusterTest {
         return output(child);
     }
 
-    private ChildJvm start() throws IOException {
-        ChildJvm cluster = standalone();
+    private ChildJvm start(String... more) throws IOException {
+        ChildJvm cluster = standalone(more);
         Inspector.eventually("the greeting")
                 .until(() -> !cluster.isAlive() || output(cluster).contains("Ctrl-C"));
         Pattern.compile("node \\d pid (\\d+)")
@@ -162,6 +164,50 @@ class StandaloneClusterTest {
                     .untilAsserted(() -> assertThat(new Doctor(inspector.client).examine())
                             .noneMatch(finding -> finding.check() == Finding.Check.CONTROLLER
                                     || finding.check() == Finding.Check.REPLICATION));
+        }
+    }
+
+    /** Runs each command of the tutorial with this test's ports, and expects the output that the page shows. */
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void tutorialWorksAsWritten() throws Exception {
+        List<String> steps = Pattern.compile("```console\\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs/tutorial.md")))
+                .results()
+                .flatMap(block ->
+                        Stream.of(block.group(1).split("(?m)^\\$ ", -1)).skip(1))
+                .toList();
+        assertThat(steps).hasSizeGreaterThan(15);
+        try (Inspector inspector = new Inspector(nameServers)) {
+            int master = 0;
+            for (String step : steps) {
+                String command = step.lines().findFirst().orElseThrow();
+                List<String> expected = step.lines().skip(1).toList();
+                if (command.equals("pharos standalone --replicas 3")) {
+                    assertThat(output(start("--set", "permissionGraceSeconds=1")))
+                            .contains(expected);
+                    master = nodeOf(inspector.awaitHealthy(3));
+                } else if (command.equals("kill -9 PID")) {
+                    nodes.get(master - 1).destroyForcibly();
+                    inspector.awaitHealthy(2);
+                } else if (command.equals("pharos standalone --replicas 3 --node NUMBER")) {
+                    standalone("--node", Integer.toString(master), "--set", "permissionGraceSeconds=1");
+                    inspector.awaitHealthy(3);
+                } else if (command.startsWith("pharos broker --listen")) {
+                    String line = command.replace("127.0.0.1:10941", address(60))
+                            .replace("data/", folder + "/")
+                            .replace("\"$NAMESRV_ADDR\"", nameServers);
+                    ChildJvm broker =
+                            lab.pharos((line.substring("pharos ".length()) + " --set metricsPort=0").split(" ", -1));
+                    Inspector.eventually(command)
+                            .untilAsserted(() -> assertThat(output(broker)).contains(expected));
+                    Inspector.eventually("its registration")
+                            .until(() -> new Discovery(inspector.client).broker("broker-b") != null);
+                } else if (!command.startsWith("export ")) {
+                    String printed = run(command.substring("pharos ".length()) + " --timeout 30s");
+                    expected.forEach(line -> assertThat(printed).as(command).contains(line));
+                }
+            }
         }
     }
 

@@ -1,11 +1,10 @@
 package io.pharos.app.internal.apply;
 
-import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicChange;
-import io.pharos.app.internal.quota.QuotaCommand;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
@@ -27,7 +26,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.TypeConversionException;
 
 /** Reads and checks a whole file, and resolves its references to secrets. */
 final class ClusterFileReader {
@@ -192,8 +190,9 @@ final class ClusterFileReader {
     private static Map<Limit, Long> limits(YamlValue value) {
         Map<Limit, Long> limits = new EnumMap<>(Limit.class);
         value.members(Stream.of(Limit.values()).map(Limit::key).toArray(String[]::new))
-                .forEach((key, amount) -> limits.put(Limit.of(key), amount.checked(() -> QuotaAdmin.parseAmount(amount.text()))));
-if (limits.isEmpty()) {
+                .forEach((key, amount) ->
+                        limits.put(Limit.of(key), amount.checked(() -> QuotaAdmin.parseAmount(amount.text()))));
+        if (limits.isEmpty()) {
             throw value.invalid("a quota needs a limit, such as messagesIn: 1000");
         }
         return limits;
