@@ -36,6 +36,7 @@ final class NodeProcesses {
     static final String GRPC_LINE = "gRPC endpoint: ";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_FAILED_QUERIES = 10;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(200);
     /** Ctrl-C reaches the nodes and this process at the same time; such an end is not reported. */
@@ -98,14 +99,15 @@ final class NodeProcesses {
 
     private int awaitInSync(AdminClient client) throws IOException, InterruptedException {
         long start = client.clock().monotonicNanos();
+        int failures = 0;
         while (client.clock().monotonicNanos() - start < START_TIMEOUT.toNanos()) {
             Thread.sleep(POLL.toMillis());
             if (!haveBooted()) {
                 continue;
             }
             Partial<Map<String, ClusterInfo>> views = new Discovery(client).views();
-            if (views.value().isEmpty()) {
-                // The servers run, so they require credentials.
+            if (views.value().isEmpty() && ++failures == MAX_FAILED_QUERIES) {
+                // The servers run and are not just slow, so they require credentials.
                 return 0;
             }
             for (ReplicaGroups.Group group :

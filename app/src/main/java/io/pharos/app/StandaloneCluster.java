@@ -1,10 +1,13 @@
 package io.pharos.app;
 
+import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.server.config.ServerKeys;
+import io.pharos.server.config.internal.SecretKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -28,8 +31,7 @@ final class StandaloneCluster {
         PrintWriter out = line.getOut();
         NodeProcesses nodes = new NodeProcesses(layout, line);
         out.println("Starting " + layout.nodes() + " nodes, each with a name server, a controller and a broker.");
-        Integer masterPort =
-                run.start("cluster", () -> nodes.start(StandaloneConsole.connection(layout.nameServers(), servers)));
+        Integer masterPort = run.start("cluster", () -> nodes.start(asServer(servers)));
         if (masterPort == null) {
             return ServerRun.FAILED;
         }
@@ -104,5 +106,20 @@ final class StandaloneCluster {
         int code = BrokerCommand.stop(broker, line);
         nameServer.close();
         return code;
+    }
+
+    /** Brokers with users show their state only to a caller that signs. */
+    private AdminConfig asServer(NameServerConfig servers) throws IOException {
+        AdminConfig unsigned = StandaloneConsole.connection(layout.nameServers(), servers);
+        try {
+            SecretKeys.Pair shared = SecretKeys.read(servers, ServerKeys.SERVER_CREDENTIAL, "accessKey", "secretKey");
+            return new AdminConfig(
+                    unsigned.nameServers(),
+                    unsigned.timeout(),
+                    unsigned.tls(),
+                    shared == null ? null : shared.credential());
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException(ServerKeys.SERVER_CREDENTIAL + ": " + malformed.getMessage(), malformed);
+        }
     }
 }
