@@ -41,9 +41,10 @@ public final class TraceFeature implements Feature {
     public void contribute(Contributions broker) {
         Executor admin = storage.afterCatchUp(broker.pool(Pool.ADMIN));
         broker.requests(
-                        query(TraceMessage.SPEC).onTopic(TraceMessage::topic),
+                        query(TraceMessage.SPEC).or(Action.SUB).onTopic(TraceMessage::topic),
                         // It returns bodies, as a query by key does.
                         client(FindWaitingMessages.SPEC, Action.SUB)
+                                .or(Action.GET)
                                 .onTopic(FindWaitingMessages::topic)
                                 .onAnyReplica())
                 .on(
