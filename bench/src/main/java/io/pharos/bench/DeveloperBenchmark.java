@@ -35,6 +35,9 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     @Option(names = "--works", split = ",", description = "what to run")
     private Set<Work> works = Set.of(Work.values());
 
+    @Option(names = "--batches", split = ",", description = "messages in a request of the produce workload")
+    private List<Integer> batches = List.of(1, DeveloperWorkloads.BATCH);
+
     @Option(names = "--ids", description = "in the window at the restart")
     private int ids = 20_000_000;
 
@@ -67,8 +70,19 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         System.out.println("| Figure | Value |\n|---|---:|");
         if (works.contains(Work.PRODUCE)) {
-            for (int batch : List.of(1, DeveloperWorkloads.BATCH)) {
-                compare("produce in batches of " + batch, "messages/s", produce(batch, false), produce(batch, true));
+            for (int batch : batches) {
+                DeveloperWorkloads.Rate without = produce(batch, false);
+                DeveloperWorkloads.Rate with = produce(batch, true);
+                compare(
+                        "produce in batches of " + batch,
+                        "messages/s",
+                        without.messagesPerSecond(),
+                        with.messagesPerSecond());
+                compare(
+                        "server CPU in batches of " + batch,
+                        "us/message",
+                        without.cpuMicrosPerMessage(),
+                        with.cpuMicrosPerMessage());
             }
         }
         if (works.contains(Work.RESTART)) {
@@ -83,11 +97,11 @@ public final class DeveloperBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private double produce(int batch, boolean deduplicated) throws IOException {
+    private DeveloperWorkloads.Rate produce(int batch, boolean deduplicated) throws IOException {
         try (Broker broker = start()) {
             DeveloperWorkloads workloads = new DeveloperWorkloads(broker, deduplicated);
-            double unused = workloads.messagesPerSecond(batch, warmUp);
-            double rate = workloads.messagesPerSecond(batch, seconds);
+            var unused = workloads.produce(batch, warmUp);
+            DeveloperWorkloads.Rate rate = workloads.produce(batch, seconds);
             if (deduplicated) {
                 workloads.requireDuplicatesDropped();
             }

@@ -93,7 +93,7 @@ final class DeveloperWorkloads {
 
     /** Sends new ids over pipelined connections while a condition holds. */
     private void sendWhile(int batch, BooleanSupplier more) throws IOException {
-        int requests = REQUESTS_PER_STEP / batch;
+        int requests = Math.max(1, REQUESTS_PER_STEP / batch);
         IntStream.range(0, CONNECTIONS)
                 .mapToObj(index -> CompletableFuture.runAsync(
                         () -> {
@@ -122,11 +122,18 @@ final class DeveloperWorkloads {
         }
     }
 
-    double messagesPerSecond(int batch, int seconds) throws IOException {
+    /** The result of a timed load. */
+    record Rate(double messagesPerSecond, double cpuMicrosPerMessage) {}
+
+    Rate produce(int batch, int seconds) throws IOException {
+        ProcessCost cost = ProcessCost.of(broker.server().pid());
         long before = sent.get();
         long start = System.nanoTime();
         sendWhile(batch, () -> System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds));
-        return (sent.get() - before) * 1e9 / (System.nanoTime() - start);
+        long count = sent.get() - before;
+        return new Rate(
+                count * 1e9 / (System.nanoTime() - start),
+                ProcessCost.of(broker.server().pid()).since(cost).workNanos() / 1e3 / count);
     }
 
     void fill(long messages) throws IOException {

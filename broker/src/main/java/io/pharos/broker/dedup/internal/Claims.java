@@ -28,6 +28,9 @@ final class Claims {
         /** Completes when the request has appended what it had to. */
         final CompletableFuture<@Nullable Void> settled = new CompletableFuture<>();
 
+        /** Whether the request may have one id twice. Known once it holds the claim. */
+        boolean hasEqualHashes;
+
         private long endOffset = Long.MAX_VALUE;
         private boolean isReleased;
 
@@ -54,7 +57,7 @@ final class Claims {
             }
         }
         for (long hash : claim.hashes) {
-            byHash.put(hash, claim);
+            claim.hasEqualHashes |= byHash.put(hash, claim) == claim;
         }
         size = byHash.size();
         return null;

@@ -218,7 +218,7 @@ public final class Deduplicator implements MasterService {
             if (!ids.isComplete()) {
                 throw unavailable("the deduplication index is being rebuilt; send it again, or check the broker's log");
             }
-            Verdict verdict = decide(send, candidates);
+            Verdict verdict = decide(send, claim, candidates);
             if (!verdict.fresh().isEmpty()) {
                 checkCapacity(verdict.fresh().size());
                 state.requireLevel(ids);
@@ -249,9 +249,9 @@ public final class Deduplicator implements MasterService {
         }
     }
 
-    private Verdict decide(Send send, Set<Long> candidates) {
+    private Verdict decide(Send send, Claims.Claim claim, Set<Long> candidates) {
         int size = send.messages.size();
-        Map<DedupId, Integer> first = size == 1 && candidates.isEmpty() ? null : firstPositions(send);
+        Map<DedupId, Integer> first = !claim.hasEqualHashes && candidates.isEmpty() ? null : firstPositions(send);
         Map<DedupId, Original> originals = first == null ? Map.of() : findOriginals(send, first, candidates);
         Verdict verdict = new Verdict(size);
         for (int i = 0; i < size; i++) {
