@@ -339,6 +339,9 @@ class UsersTest {
         rig.denied(broker, null, promote, "username cannot be null");
         rig.denied(broker, "app", promote, "no permission");
         rig.denied(broker, null, new ListUsers("", true), "only a super user");
+        assertThat(text(rig.ok(broker, "app", new ListUsers("", false))))
+                .contains("root")
+                .doesNotContain("secretCheck");
 
         rig.ok(broker, ROOT, new UpdateBrokerConfig(UTF_8.encode("accessReportOnly=false")));
         rig.denied(broker, "app", send("orders", "m"), "no matched policies");

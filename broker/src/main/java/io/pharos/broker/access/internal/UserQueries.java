@@ -110,9 +110,8 @@ final class UserQueries {
 
     private Reply page(ListUsers request, Exchange exchange) {
         Account caller = access.accountOf(exchange);
-        if (request.sealed()
-                && (caller == null || !caller.isSuper())
-                && (access.isEnabled() || !isOperator.test(exchange))) {
+        boolean trusted = access.isEnabled() ? caller != null && caller.isSuper() : isOperator.test(exchange);
+        if (request.sealed() && !trusted) {
             throw new RequestFailed(ResponseCode.NO_PERMISSION, "only a super user may copy users with their secrets");
         }
         List<Account> next = Stream.concat(accounts.users().map(UserTable.Row::account), accounts.others())
@@ -120,7 +119,8 @@ final class UserQueries {
                 .sorted(Comparator.comparing(Account::name))
                 .limit(PAGE_USERS)
                 .toList();
-        SecretCipher cipher = transfer.cipher();
+        // A user who saw the check of its own secret could guess the server's secret without being noticed.
+        SecretCipher cipher = trusted ? transfer.cipher() : null;
         List<UserDetails> page = new ArrayList<>();
         for (int i = 0, entries = 0; i < next.size() && entries < PAGE_ENTRIES; i++) {
             page.add(details(next.get(i), request.sealed(), cipher));

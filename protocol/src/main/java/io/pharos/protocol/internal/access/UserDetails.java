@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source where the broker has the user from: {@link #STORED}, or a configuration key
  * @param previousSecretUntil when the secret before a rotation ends, in milliseconds since 1970; 0 if there is none
- * @param secretCheck {@code KEY:VALUE}. With the same key, equal values mean equal secrets. Null if the broker has no key
+ * @param secretCheck {@code KEY:VALUE}. With the same key, equal values mean equal secrets. Only for a super user, and null if the broker has no key
  * @param sealedSecrets the secrets, encrypted for brokers that have the same key; null unless they were asked for
  */
 public record UserDetails(
