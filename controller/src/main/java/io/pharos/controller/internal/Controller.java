@@ -8,6 +8,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ChangeController;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
@@ -15,6 +16,7 @@ import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.KnowsGroup;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.controller.VoterRequest;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.remoting.BindFailed;
@@ -68,15 +70,16 @@ public final class Controller implements AutoCloseable {
     private static final Planes PLANES = new Planes(Map.of(
             Plane.CLIENT, Set.of(GetControllerMetadata.SPEC, GetSyncStateData.SPEC),
             Plane.BROKER, Set.of(ReplicaHeartbeat.SPEC, VoterRequest.SPEC, KnowsGroup.SPEC),
-            Plane.OPERATOR, Set.of(ElectMaster.SPEC, RemoveReplicas.SPEC)));
+            Plane.OPERATOR, Set.of(ElectMaster.SPEC, RemoveReplicas.SPEC, ChangeController.SPEC)));
 
-    private final Voters voters;
+    private final Membership membership;
     private final AddressList allowed;
     private final ControllerState state = new ControllerState();
     private final EventLoop loop = new EventLoop("controller");
     private final EventLoop forming = new EventLoop("controller-formation");
     private final WorkerPool lookups = new WorkerPool("controller-voters", 1, 16);
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(lookups, loop));
+    private final WorkerPool changes = new WorkerPool("controller-roster", 1, 4);
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(changes, lookups, loop));
     private final RemotingClient client;
     private final Formation formation;
     private final KnownGroups known;
@@ -91,7 +94,7 @@ public final class Controller implements AutoCloseable {
      * @throws IOException if a port or the directory cannot be used
      */
     public Controller(Settings config, Path directory, ServerMetrics metrics, Clock clock) throws IOException {
-        voters = Voters.of(config);
+        Voters voters = Voters.of(config);
         allowed = AddressList.parse(config.get(ControllerKeys.PEER_ALLOW));
 
         try {
@@ -99,28 +102,29 @@ public final class Controller implements AutoCloseable {
                     ? directory
                     : config.place(ControllerKeys.STORE_PATH);
             Files.createDirectories(root);
+            membership = new Membership(voters, root.resolve("roster"));
             String bind = config.get(ServerKeys.BIND_ADDRESS);
             checkPort(bind, voters.raftPort());
             AccessSetup access = AccessSetup.of(config, PLANES, clock, forming);
             client = new RemotingClient("controller", RemotingSetup.ofClient(config), clock, loop);
             opened.push(client);
             Peers peers = new RemotingPeers(client, access.peerCredential());
-            known = new KnownGroups(directory.resolveSibling("known-groups"), state, voters, peers);
+            known = new KnownGroups(directory.resolveSibling("known-groups"), state, membership::voters, peers);
             elector = new Elector(new RaftStore(), known, this::execute, clock, this::refusesConnections);
-            PeerFilter filter =
-                    new PeerFilter(voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
+            PeerFilter filter = new PeerFilter(
+                    membership::voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
             var tls = RaftTls.of(config, new LogLimiter(clock, "refused Raft certificates", CHECK_PERIOD, 1));
             Path raft = root.resolve("ratis");
             formation = new Formation(
-                    voters,
+                    membership,
                     raft,
                     peers,
                     how -> new RaftNode(
-                            voters,
+                            membership,
                             how,
                             raft,
                             bind,
-                            new RatisStateMachine(state, () -> execute(this::tick)),
+                            new RatisStateMachine(state, membership::adopt, () -> execute(this::tick)),
                             filter,
                             tls),
                     clock);
@@ -164,13 +168,14 @@ public final class Controller implements AutoCloseable {
                                 Reply.ok(GetSyncStateData.encode(elector.describe(request.brokerNames())))))
                 .onEventLoop(GetControllerMetadata.SPEC, Handler.answering((request, exchange) -> metadata()))
                 .on(lookups, VoterRequest.SPEC, this::voter)
+                .on(changes, ChangeController.SPEC, Handler.answering(this::change))
                 .on(lookups, KnowsGroup.SPEC, Handler.answering((request, exchange) -> known.answer(request)))
                 .behind(access.rules()::gate)
                 .build();
         RemotingServerConfig shared = RemotingSetup.of(config);
         RemotingServerConfig own = RemotingServerConfig.builder()
                 .bindAddress(shared.bindAddress())
-                .listenPort(voters.port())
+                .listenPort(membership.configured().port())
                 .eventLoopThreads(1)
                 .frameLimit(1 << 20)
                 .proxies(shared.proxies())
@@ -184,7 +189,7 @@ public final class Controller implements AutoCloseable {
         } catch (BindFailed taken) {
             throw new BindFailed(
                     shared.bindAddress(),
-                    voters.port(),
+                    membership.configured().port(),
                     new BindFailed.Setting("bindAddress", "port in controllerDLegerPeers", ""),
                     taken.getCause());
         }
@@ -192,7 +197,11 @@ public final class Controller implements AutoCloseable {
 
     /** Each response names all voters, so that a broker needs only one address. */
     private CompletionStage<Reply> heartbeat(ReplicaHeartbeat request, Exchange exchange) {
-        ExtFields peers = ExtFields.of("peers", voters.peers());
+        Roster roster = membership.roster();
+        ExtFields peers = ExtFields.builder()
+                .put("peers", membership.votersOf(roster).peers())
+                .put(Roster.VERSION_KEY, roster.version())
+                .build();
         return CompletableFuture.completedFuture(request)
                 .thenCompose(
                         same -> elector.heartbeat(same, exchange.connection().id()))
@@ -226,7 +235,10 @@ public final class Controller implements AutoCloseable {
         RaftNode node = formation.node();
         long leading = node == null || closed ? -1 : node.leadingTerm();
         if (leading != term) {
-            LOG.info("controller leadership changed id=[{}] leader=[{}]", voters.self(), leading >= 0);
+            LOG.info(
+                    "controller leadership changed id=[{}] leader=[{}]",
+                    membership.configured().self(),
+                    leading >= 0);
             term = leading;
             elector.lead(leading >= 0);
         }
@@ -250,6 +262,7 @@ public final class Controller implements AutoCloseable {
     }
 
     private Reply metadata() {
+        Voters voters = membership.voters();
         String leader = leader();
         String address = leader == null ? null : voters.addresses().get(leader);
         ExtFields fields =
@@ -284,7 +297,31 @@ public final class Controller implements AutoCloseable {
         });
     }
 
+    private Reply change(ChangeController request, Exchange exchange) {
+        RaftNode node = formation.node();
+        if (node == null || term < 0) {
+            throw new RequestFailed(ReplicaHeartbeat.NOT_LEADER, "this controller is not the leader");
+        }
+        Voters before = membership.voters();
+        new RosterChanges(membership, node).apply(request);
+        if (!before.equals(membership.voters())) {
+            Audit.changed(
+                    "controllers changed",
+                    request.id(),
+                    Who.of(exchange),
+                    before.peers(),
+                    membership.voters().peers());
+        }
+        return Reply.OK;
+    }
+
     private CompletionStage<Reply> voter(VoterRequest request, Exchange exchange) {
+        if (request.operation() == VoterRequest.Operation.STATUS
+                && membership.roster().version() > 0) {
+            // This is how a removed controller learns of its removal.
+            return CompletableFuture.completedFuture(Reply.ok(formation.status().encode()));
+        }
+        Voters voters = membership.voters();
         String address = voters.addresses().get(request.voter());
         if (address == null
                 || !(exchange.connection().comesFrom(allowed)
@@ -293,7 +330,8 @@ public final class Controller implements AutoCloseable {
                     ResponseCode.NO_PERMISSION,
                     "the peer lists disagree: " + voters.self() + " has no " + Quoted.bounded(request.voter()) + " at "
                             + Quoted.bounded(exchange.connection().host())
-                            + "; give all the same controllerDLegerPeers, or behind NAT add that address to controllerPeerAllow");
+                            + "; give all the same controllerDLegerPeers, add a new one with 'pharos controller add',"
+                            + " or behind NAT add that address to controllerPeerAllow");
         }
         if (request.operation() == VoterRequest.Operation.STATUS) {
             return CompletableFuture.completedFuture(Reply.ok(formation.status().encode()));

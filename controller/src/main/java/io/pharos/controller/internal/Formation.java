@@ -5,6 +5,7 @@ import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.controller.VoterRequest;
 import io.pharos.protocol.internal.controller.VoterRequest.Operation;
 import io.pharos.server.internal.Peers;
@@ -36,7 +37,7 @@ final class Formation {
     private static final int PROBE_BYTES = 1 << 20;
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Voters voters;
+    private final Membership membership;
     private final Path directory;
     private final Path joining;
     private final Peers peers;
@@ -55,15 +56,19 @@ final class Formation {
         RaftNode start(RaftNode.Start how) throws IOException;
     }
 
-    Formation(Voters voters, Path directory, Peers peers, Launcher launcher, Clock clock) {
+    Formation(Membership membership, Path directory, Peers peers, Launcher launcher, Clock clock) {
         this.clock = clock;
         nextStepNanos = clock.monotonicNanos();
-        this.voters = voters;
+        this.membership = membership;
         this.directory = directory;
         this.peers = peers;
         this.launcher = launcher;
         joining = directory.resolveSibling("joining");
-        recovering = RaftNode.hasState(voters, directory) && !Files.exists(joining);
+        recovering = RaftNode.hasState(membership.configured(), directory) && !Files.exists(joining);
+    }
+
+    private Voters voters() {
+        return membership.voters();
     }
 
     @Nullable
@@ -82,7 +87,10 @@ final class Formation {
         if (running == null && recovering) {
             throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "the controller has not loaded its log yet");
         }
-        return new VoterRequest.Status(voters.configuration(), run, running != null && running.hasEntries(), founders);
+        Roster roster = membership.roster();
+        // A roster comes from a formed group, even if this controller has not joined that yet.
+        boolean formed = roster.version() > 0 || (running != null && running.hasEntries());
+        return new VoterRequest.Status(membership.votersOf(roster).configuration(), run, formed, founders, roster);
     }
 
     /** Replaces a failed node, and takes the next step. A healthy member only checks its peers now and then. */
@@ -95,7 +103,7 @@ final class Formation {
             pause = RESTART_DELAY;
         } else if (clock.monotonicNanos() - nextStepNanos >= 0) {
             step();
-            pause = member ? CHECK_PERIOD : recovering ? RESTART_DELAY : Duration.ZERO;
+            pause = member ? CHECK_PERIOD : recovering || !membership.isListed() ? RESTART_DELAY : Duration.ZERO;
         } else {
             return;
         }
@@ -104,7 +112,7 @@ final class Formation {
 
     private void discard(RaftNode failed, String failure) {
         problem = "its Raft log has failed: " + failure + "; it restarts once " + directory + " can be written";
-        LOG.error("controller is not ready id=[{}] reason=[{}]", voters.self(), problem);
+        LOG.error("controller is not ready id=[{}] reason=[{}]", voters().self(), problem);
         recovering = member;
         member = false;
         node = null;
@@ -117,10 +125,11 @@ final class Formation {
 
     private void step() {
         try {
-            if (node == null && recovering) {
+            if (node == null && recovering && membership.isListed()) {
                 recover();
             }
             Map<String, VoterRequest.Status> others = askOthers();
+            requireListed();
             if (node == null) {
                 enter(others);
             }
@@ -128,17 +137,41 @@ final class Formation {
                 askLeader(Operation.ADD);
                 Files.delete(joining);
                 member = true;
-                LOG.info("controller has rejoined its group id=[{}]", voters.self());
+                LOG.info("controller has rejoined its group id=[{}]", voters().self());
             }
             problem = null;
         } catch (IOException | RuntimeException failure) {
             String reason = String.valueOf(failure.getMessage());
             if (!reason.equals(problem)) {
                 LOG.atLevel(failure instanceof Waiting ? Level.INFO : Level.ERROR)
-                        .log("controller is not ready id=[{}] reason=[{}]", voters.self(), reason);
+                        .log("controller is not ready id=[{}] reason=[{}]", voters().self(), reason);
             }
             problem = reason;
         }
+    }
+
+    /** A removed controller stops its node. If it is added again, it joins like an empty one. */
+    private void requireListed() throws IOException {
+        if (membership.isListed()) {
+            return;
+        }
+        RaftNode running = node;
+        if (running != null || recovering) {
+            markJoining();
+            node = null;
+            member = false;
+            recovering = false;
+            if (running != null) {
+                running.close();
+            }
+        }
+        throw new Waiting("it is not one of the controllers " + voters().addresses()
+                + "; stop it, or run 'pharos controller add'");
+    }
+
+    private void markJoining() throws IOException {
+        FileOps.system().writeAndSync(joining, new byte[0]);
+        FileOps.system().syncFolder(Objects.requireNonNull(joining.getParent(), "directory"));
     }
 
     /** A disk that takes no writes is no reason to delete the state, and Ratis would fail on it again. */
@@ -159,7 +192,7 @@ final class Formation {
 
     private void recover() throws IOException {
         requireWritable();
-        if (!RaftNode.hasState(voters, directory)) {
+        if (!RaftNode.hasState(membership.configured(), directory)) {
             // It has forgotten its votes, so it must join like a new voter.
             recovering = false;
             return;
@@ -177,24 +210,35 @@ final class Formation {
 
     private Map<String, VoterRequest.Status> askOthers() throws IOException {
         Map<String, VoterRequest.Status> others = new TreeMap<>();
-        for (String id : voters.others()) {
+        Peers.Refused refusal = null;
+        Voters asked = voters();
+        for (String id : asked.others()) {
             try {
-                Command response = peers.get(
-                        voters.address(id), new VoterRequest(Operation.STATUS, voters.self()), STATUS_TIMEOUT);
-                others.put(id, VoterRequest.Status.decode(response.body()));
+                Command response =
+                        peers.get(asked.address(id), new VoterRequest(Operation.STATUS, asked.self()), STATUS_TIMEOUT);
+                VoterRequest.Status status = VoterRequest.Status.decode(response.body());
+                membership.adopt(status.roster());
+                others.put(id, status);
             } catch (Peers.Refused refused) {
                 // A peer's own fault is not this voter's problem.
                 if (refused.code() != ResponseCode.SYSTEM_BUSY && refused.code() != ResponseCode.SYSTEM_ERROR) {
-                    throw refused;
+                    refusal = refused;
                 }
             } catch (IOException unreachable) {
                 LOG.debug("controller does not respond id=[{}]", id, unreachable);
             }
         }
+        // After a change by command, a peer that disagrees has only not learned of it yet.
+        if (membership.roster().version() > 0) {
+            return others;
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
         for (Map.Entry<String, VoterRequest.Status> other : others.entrySet()) {
-            if (!other.getValue().configuration().equals(voters.configuration())) {
+            if (!other.getValue().configuration().equals(voters().configuration())) {
                 throw new IOException("the peer lists disagree: " + other.getKey() + " has ["
-                        + other.getValue().configuration() + "], this one [" + voters.configuration()
+                        + other.getValue().configuration() + "], this one [" + voters().configuration()
                         + "]; give all the same controllerDLegerPeers");
             }
         }
@@ -204,9 +248,10 @@ final class Formation {
     private void enter(Map<String, VoterRequest.Status> others) throws IOException {
         boolean founder =
                 others.values().stream().anyMatch(other -> other.founders().contains(run));
-        if (!founder && others.values().stream().anyMatch(VoterRequest.Status::formed)) {
+        if (membership.roster().version() > 0
+                || (!founder && others.values().stream().anyMatch(VoterRequest.Status::formed))) {
             join();
-        } else if (founder || others.size() == voters.others().size()) {
+        } else if (founder || others.size() == voters().others().size()) {
             founders = founder
                     ? List.of()
                     : others.values().stream().map(VoterRequest.Status::run).toList();
@@ -216,7 +261,7 @@ final class Formation {
             member = true;
         } else {
             throw new Waiting("its directory is empty, and a new group needs all controllers; waiting for "
-                    + voters.others().stream()
+                    + voters().others().stream()
                             .filter(id -> !others.containsKey(id))
                             .toList());
         }
@@ -225,10 +270,9 @@ final class Formation {
     private void join() throws IOException {
         if (!Files.exists(joining)) {
             LOG.error(
-                    "controller has lost its state, and does not vote until the others add it again directory=[{}]",
+                    "controller is new or has lost its state, and does not vote until the others add it directory=[{}]",
                     directory);
-            FileOps.system().writeAndSync(joining, new byte[0]);
-            FileOps.system().syncFolder(Objects.requireNonNull(joining.getParent(), "directory"));
+            markJoining();
         }
         askLeader(Operation.REMOVE);
         clear();
@@ -246,9 +290,10 @@ final class Formation {
     }
 
     private void askLeader(Operation operation) throws IOException {
-        for (String id : voters.others()) {
+        Voters asked = voters();
+        for (String id : asked.others()) {
             try {
-                peers.get(voters.address(id), new VoterRequest(operation, voters.self()), CHANGE_TIMEOUT);
+                peers.get(asked.address(id), new VoterRequest(operation, voters().self()), CHANGE_TIMEOUT);
                 return;
             } catch (IOException notLeader) {
                 LOG.debug("membership change not accepted by=[{}]", id, notLeader);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,14 +33,14 @@ final class KnownGroups implements GroupHistory {
 
     private final GenerationalFile file;
     private final ControllerState state;
-    private final Voters voters;
+    private final Supplier<Voters> voters;
     private final Peers peers;
     private volatile Set<String> stored;
 
     /** Those that the controller's state had when they were last written. */
     private Set<String> current = Set.of();
 
-    KnownGroups(Path path, ControllerState state, Voters voters, Peers peers) throws IOException {
+    KnownGroups(Path path, ControllerState state, Supplier<Voters> voters, Peers peers) throws IOException {
         file = GenerationalFile.sealed(path, 2, FileOps.system());
         this.state = state;
         this.voters = voters;
@@ -78,8 +79,9 @@ final class KnownGroups implements GroupHistory {
     @Override
     public CompletableFuture<Boolean> existed(String group) {
         CompletableFuture<Boolean> known = new CompletableFuture<Boolean>()
-                .completeOnTimeout(false, voters.addresses().size() > 1 ? GRACE.toMillis() : 0, TimeUnit.MILLISECONDS);
-        for (String address : voters.addresses().values()) {
+                .completeOnTimeout(
+                        false, voters.get().addresses().size() > 1 ? GRACE.toMillis() : 0, TimeUnit.MILLISECONDS);
+        for (String address : voters.get().addresses().values()) {
             known = known.thenCombine(
                     peers.call(address, new KnowsGroup(group), TIMEOUT)
                             .handle((response, failure) -> response != null

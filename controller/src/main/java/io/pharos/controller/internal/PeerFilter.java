@@ -5,6 +5,7 @@ import io.pharos.remoting.access.AddressList;
 import io.pharos.server.internal.PeerHosts;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Refuses calls on the Raft port that do not come from a listed controller's host or an allowed address. */
-record PeerFilter(Voters voters, AddressList allowed, LogLimiter noise) implements ServerInterceptor {
+record PeerFilter(Supplier<Voters> voters, AddressList allowed, LogLimiter noise) implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
     @Override
@@ -24,7 +25,8 @@ record PeerFilter(Voters voters, AddressList allowed, LogLimiter noise) implemen
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InetSocketAddress peer
                 && (allowed.contains(peer.getAddress())
-                        || PeerHosts.contains(PeerHosts.of(voters.addresses().values()), peer.getAddress()))) {
+                        || PeerHosts.contains(
+                                PeerHosts.of(voters.get().addresses().values()), peer.getAddress()))) {
             return next.startCall(call, headers);
         }
         if (noise.allows()) {

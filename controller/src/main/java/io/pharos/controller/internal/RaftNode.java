@@ -1,12 +1,14 @@
 package io.pharos.controller.internal;
 
 import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -45,7 +48,7 @@ final class RaftNode implements AutoCloseable {
     private static final int SNAPSHOT_ENTRIES = 1_000;
     private static final int PROPOSAL_SECONDS = 5;
 
-    private final Voters voters;
+    private final Membership membership;
     private final RaftGroupId groupId;
     private final RatisStateMachine machine;
 
@@ -67,7 +70,7 @@ final class RaftNode implements AutoCloseable {
     }
 
     RaftNode(
-            Voters voters,
+            Membership membership,
             Start how,
             Path directory,
             String bindAddress,
@@ -75,7 +78,8 @@ final class RaftNode implements AutoCloseable {
             PeerFilter filter,
             @Nullable GrpcTlsConfig tls)
             throws IOException {
-        this.voters = voters;
+        this.membership = membership;
+        Voters voters = membership.voters();
         this.machine = machine;
         groupId = groupIdOf(voters);
         transportLog.setLevel(Level.SEVERE);
@@ -151,7 +155,7 @@ final class RaftNode implements AutoCloseable {
     private RaftPeer peer(String id) {
         return RaftPeer.newBuilder()
                 .setId(id)
-                .setAddress(voters.raftAddress(id))
+                .setAddress(membership.voters().raftAddress(id))
                 .build();
     }
 
@@ -187,13 +191,21 @@ final class RaftNode implements AutoCloseable {
     }
 
     CompletableFuture<Void> propose(GroupState next) {
+        return propose(new ControllerState.Entry(next));
+    }
+
+    CompletableFuture<Void> propose(Roster next) {
+        return propose(new ControllerState.Entry(next));
+    }
+
+    private CompletableFuture<Void> propose(ControllerState.Entry next) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(server.getId())
                 .setGroupId(groupId)
                 .setCallId(calls.incrementAndGet())
                 .setType(RaftClientRequest.writeRequestType())
-                .setMessage(Message.valueOf(ByteString.copyFrom(Wire.encode(next, GroupState::writeWithLevels))))
+                .setMessage(Message.valueOf(ByteString.copyFrom(Wire.encode(next, ControllerState.Entry::write))))
                 .build();
         try {
             return outcome(server.submitClientRequestAsync(request));
@@ -212,6 +224,28 @@ final class RaftNode implements AutoCloseable {
         try {
             return outcome(server.setConfigurationAsync(
                     new SetConfigurationRequest(client, server.getId(), groupId, calls.incrementAndGet(), peers)));
+        } catch (IOException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    /** Makes the follower that has responded last the leader. After a mere step-down, this node could be elected again. */
+    CompletableFuture<Void> transferLeadership() {
+        RaftPeerId successor = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .min(Comparator.comparingLong(follower -> follower.getLastRpcElapsedTimeMs()))
+                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
+                .orElse(null);
+        if (successor == null) {
+            return CompletableFuture.failedFuture(new IOException("no other controller votes"));
+        }
+        try {
+            return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
+                    client,
+                    server.getId(),
+                    groupId,
+                    calls.incrementAndGet(),
+                    successor,
+                    TimeUnit.SECONDS.toMillis(PROPOSAL_SECONDS))));
         } catch (IOException failure) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -1,7 +1,7 @@
 package io.pharos.controller.internal;
 
 import io.pharos.base.FileOps;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -28,14 +29,16 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Connects {@link ControllerState} to Ratis. A log entry is one encoded {@link GroupState}. */
+/** Connects {@link ControllerState} to Ratis. A log entry is one encoded {@link ControllerState.Entry}. */
 final class RatisStateMachine extends BaseStateMachine {
     private final ControllerState state;
+    private final Consumer<Roster> rosters;
     private final Runnable leaderReady;
     private final AtomicReference<@Nullable Throwable> logFailure = new AtomicReference<>();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
-    RatisStateMachine(ControllerState state, Runnable leaderReady) {
+    RatisStateMachine(ControllerState state, Consumer<Roster> rosters, Runnable leaderReady) {
+        this.rosters = rosters;
         this.state = state;
         this.leaderReady = leaderReady;
     }
@@ -71,6 +74,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 MD5FileUtil.verifySavedMD5(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
             }
             state.restore(ByteBuffer.wrap(Files.readAllBytes(file)));
+            rosters.accept(state.roster());
             setLastAppliedTermIndex(snapshot.getTermIndex());
         }
     }
@@ -84,7 +88,8 @@ final class RatisStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         ByteBuffer bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-        state.apply(Wire.decode("Raft log entry", bytes, GroupState::readWithLevels));
+        state.apply(Wire.decode("Raft log entry", bytes, ControllerState.Entry::read));
+        rosters.accept(state.roster());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }

@@ -52,6 +52,10 @@ record Voters(String group, String self, SortedMap<String, String> addresses, in
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
+    boolean hasRaftPort(String address) {
+        return portOf(address) + raftOffset <= MAX_PORT;
+    }
+
     String address(String id) {
         return Objects.requireNonNull(addresses.get(id), id);
     }

@@ -327,16 +327,17 @@ class ControllerTest {
     @Test
     void voterWhoseLogFailsReportsItAndRestartsOnceItsDiskWorks() throws Exception {
         Voters voters = Voters.of(settings(0, "controllerDLegerPeers", "n0-" + addresses.get(0)));
-        PeerFilter filter =
-                new PeerFilter(voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        PeerFilter filter = new PeerFilter(
+                () -> voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
         List<RatisStateMachine> machines = new ArrayList<>();
         ManualClock clock = new ManualClock();
         Path directory = folder.resolve("ratis");
         Formation.Launcher launcher = how -> {
-            machines.add(0, new RatisStateMachine(new ControllerState(), () -> {}));
-            return new RaftNode(voters, how, directory, "127.0.0.1", machines.get(0), filter, null);
+            machines.add(0, new RatisStateMachine(new ControllerState(), roster -> {}, () -> {}));
+            return new RaftNode(membership(voters), how, directory, "127.0.0.1", machines.get(0), filter, null);
         };
-        Formation formation = new Formation(voters, directory, new RemotingPeers(client, null), launcher, clock);
+        Formation formation =
+                new Formation(membership(voters), directory, new RemotingPeers(client, null), launcher, clock);
         formation.stepIfDue();
         await().until(() -> formation.node().leadingTerm() >= 0);
 
@@ -368,13 +369,14 @@ class ControllerTest {
     @Test
     void httpProbesOfTheRaftPortAreNotLogged() throws Exception {
         Voters voters = Voters.of(settings(0));
-        PeerFilter filter =
-                new PeerFilter(voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
-        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
+        PeerFilter filter = new PeerFilter(
+                () -> voters, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), roster -> {}, () -> {});
         ByteArrayOutputStream logged = new ByteArrayOutputStream();
         StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
         Logger.getLogger("").addHandler(handler);
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null)) {
+        try (RaftNode node =
+                new RaftNode(membership(voters), RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null)) {
             for (int i = 0; i < 100; i++) {
                 try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), voters.raftPort())) {
                     probe.getOutputStream()
@@ -395,9 +397,12 @@ class ControllerTest {
         Voters voters = Voters.of(settings(0));
         Voters elsewhere = new Voters("g", "n0", new TreeMap<>(Map.of("n0", "192.0.2.1:1")), 1);
         PeerFilter filter = new PeerFilter(
-                elsewhere, AddressList.parse("127.0.0.0/8"), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
-        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
+                () -> elsewhere,
+                AddressList.parse("127.0.0.0/8"),
+                new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), roster -> {}, () -> {});
+        try (RaftNode node = new RaftNode(
+                        membership(voters), RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
                 RaftClient peer = raftClient(voters)) {
             assertThat(peer.getGroupManagementApi(RaftPeerId.valueOf("n0"))
                             .list()
@@ -441,10 +446,11 @@ class ControllerTest {
     void raftPortRefusesHostsThatAreNotListed() throws Exception {
         Voters voters = Voters.of(settings(0));
         Voters elsewhere = new Voters("g", "n0", new TreeMap<>(Map.of("n0", "192.0.2.1:1")), 1);
-        PeerFilter filter =
-                new PeerFilter(elsewhere, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
-        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), () -> {});
-        try (RaftNode node = new RaftNode(voters, RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
+        PeerFilter filter = new PeerFilter(
+                () -> elsewhere, AddressList.parse(""), new LogLimiter(Clock.system(), "refused", TIMEOUT, 1));
+        RatisStateMachine machine = new RatisStateMachine(new ControllerState(), roster -> {}, () -> {});
+        try (RaftNode node = new RaftNode(
+                        membership(voters), RaftNode.Start.JOIN, folder, "127.0.0.1", machine, filter, null);
                 RaftClient stranger = raftClient(voters)) {
             assertThatThrownBy(() -> stranger.getGroupManagementApi(RaftPeerId.valueOf("n0"))
                             .list())
@@ -458,5 +464,9 @@ class ControllerTest {
         assertThatThrownBy(() -> settings(0, "controllerDLegerPeers", "10.0.0.1:9878"))
                 .hasMessageContaining("is not id-host:port");
         assertThatThrownBy(() -> settings(7)).hasMessageContaining("[n0, n1, n2] as controllerDLegerSelfId");
+    }
+
+    private Membership membership(Voters voters) throws IOException {
+        return new Membership(voters, folder.resolve("roster"));
     }
 }

@@ -3,7 +3,9 @@ package io.pharos.broker.failover.internal;
 import io.pharos.broker.replication.internal.ReplicaContext;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.route.Names;
 import io.pharos.server.internal.Peers;
 import java.io.IOException;
@@ -24,7 +26,9 @@ final class ControllerLink {
     private final List<String> configured;
     private final LongFunction<ReplicaHeartbeat> heartbeat;
     private final Consumer<ReplicaHeartbeat.Answer> listener;
+    private final Consumer<List<String>> changed;
     private List<String> addresses;
+    private long rosterVersion;
     private volatile List<String> controllers;
     private long sequence;
     private @Nullable String learned;
@@ -37,12 +41,15 @@ final class ControllerLink {
      * Creates a link.
      *
      * @param heartbeat makes the heartbeat with a sequence number
+     * @param changed receives the controllers that an operator's command has set; empty if the configured ones apply
      */
     ControllerLink(
             ReplicaContext context,
             List<String> addresses,
             LongFunction<ReplicaHeartbeat> heartbeat,
-            Consumer<ReplicaHeartbeat.Answer> listener) {
+            Consumer<ReplicaHeartbeat.Answer> listener,
+            Consumer<List<String>> changed) {
+        this.changed = changed;
         this.context = context;
         this.configured = addresses;
         this.addresses = addresses;
@@ -83,7 +90,7 @@ final class ControllerLink {
             return;
         }
         if (response != null) {
-            learn(response.ext().get("peers"));
+            learn(response);
         }
         ReplicaHeartbeat.Answer answer;
         try {
@@ -107,23 +114,43 @@ final class ControllerLink {
      * Adds the voters' own addresses if fewer are configured, such as one service name for all. A complete list stays as it
      * is, because the voters' addresses may be unreachable behind NAT.
      *
-     * @param peers {@code id:host:port;} for each voter
+     * <p>After a change by command, only the voters' addresses are used, because a removed host would delay each search
+     * for the leader.
      */
-    private void learn(@Nullable String peers) {
-        if (peers == null || peers.equals(learned)) {
+    private void learn(Command response) {
+        String peers = response.ext().get("peers");
+        String number = response.ext().get(Roster.VERSION_KEY);
+        long version = number != null && number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
+        // Only the leader is sure to have the latest list.
+        boolean leader = response.code() == ResponseCode.SUCCESS;
+        if (peers == null || (version < rosterVersion && !leader)) {
             return;
         }
-        learned = peers;
+        String list = version + " " + leader + " " + peers;
+        if (list.equals(learned) && failures == 0) {
+            return;
+        }
+        learned = list;
+        rosterVersion = version;
         List<String> voters = Stream.of(peers.split(";", -1))
                 .map(peer -> peer.substring(peer.indexOf(':') + 1))
                 .filter(address -> Names.addressProblem(address) == null)
                 .toList();
         String inUse = addresses.get(current);
-        controllers = voters.size() <= configured.size() ? configured : voters;
-        addresses = Stream.concat(configured.stream(), controllers.stream())
+        boolean byCommand = version > 0 && !voters.isEmpty();
+        controllers = byCommand || voters.size() > configured.size() ? voters : configured;
+        // Behind mapped ports, the leader responds at a configured address only.
+        addresses = byCommand && leader && voters.contains(inUse) ? voters : withConfigured();
+        if (leader) {
+            changed.accept(byCommand ? voters : List.of());
+        }
+        current = Math.max(0, addresses.indexOf(inUse));
+    }
+
+    private List<String> withConfigured() {
+        return Stream.concat(configured.stream(), controllers.stream())
                 .distinct()
                 .toList();
-        current = Math.max(0, addresses.indexOf(inUse));
     }
 
     private void retry(long sent, Exception reason) {
@@ -134,6 +161,7 @@ final class ControllerLink {
         } else if (failures > 2 * addresses.size()) {
             problem =
                     "no leader among the controllers " + String.join(";", addresses) + "; a majority of them must run";
+            addresses = withConfigured();
         }
         if (!definite) {
             current = (current + 1) % addresses.size();

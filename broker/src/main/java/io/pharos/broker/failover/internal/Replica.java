@@ -110,7 +110,8 @@ public final class Replica {
         this.sender = sender;
         this.epochs = epochs;
         this.rules = rules;
-        link = new ControllerLink(context, settings.controllers, this::heartbeat, this::received);
+        link = new ControllerLink(
+                context, settings.controllers, this::heartbeat, this::received, host::controllersChanged);
         status = describe();
     }
 

@@ -2,6 +2,7 @@ package io.pharos.broker.failover.internal;
 
 import io.pharos.broker.replication.internal.SlaveState;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The broker around a {@link Replica}. The first three methods run on the blocking executor. */
@@ -34,6 +35,9 @@ public interface ReplicaHost extends SlaveState {
     int usedLevel();
 
     void route(Route route);
+
+    /** Keeps the controllers that an operator's command has set for the next start. Must not block. */
+    default void controllersChanged(List<String> addresses) {}
 
     /** Registers with the name servers: as id 0 for a master. */
     void announce(long brokerId, long epoch);

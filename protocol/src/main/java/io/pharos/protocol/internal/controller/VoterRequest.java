@@ -34,14 +34,20 @@ public record VoterRequest(Operation operation, String voter) implements Request
      * @param run differs for each start
      * @param formed whether its Raft log has entries
      * @param founders the runs that were empty when it started the Raft group
+     * @param roster the latest that it knows
      */
-    public record Status(String configuration, long run, boolean formed, List<Long> founders) {
+    public record Status(String configuration, long run, boolean formed, List<Long> founders, Roster roster) {
+        public Status(String configuration, long run, boolean formed, List<Long> founders) {
+            this(configuration, run, formed, founders, Roster.NONE);
+        }
+
         public byte[] encode() {
             return Wire.encode(this, (self, out) -> {
                 out.writeUTF(configuration);
                 out.writeLong(run);
                 out.writeBoolean(formed);
                 Wire.writeList(founders, out, (founder, to) -> to.writeLong(founder));
+                roster.write(out);
             });
         }
 
@@ -53,7 +59,8 @@ public record VoterRequest(Operation operation, String voter) implements Request
                             in.readUTF(),
                             in.readLong(),
                             in.readBoolean(),
-                            Wire.readList(in, DataInputStream::readLong)));
+                            Wire.readList(in, DataInputStream::readLong),
+                            Roster.read(in)));
         }
     }
 

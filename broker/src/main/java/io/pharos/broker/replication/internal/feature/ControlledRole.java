@@ -5,6 +5,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.failover.internal.LearnedControllers;
 import io.pharos.broker.failover.internal.MasterGate;
 import io.pharos.broker.failover.internal.Replica;
 import io.pharos.broker.failover.internal.ReplicaFiles;
@@ -55,6 +56,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     private final StorageFeature storage;
     private final ReplicaLog log;
     private final ReplicaFiles replicaFiles;
+    private final LearnedControllers learned;
     private final Replica replica;
     private final EventLoop relaying;
     private final MasterGate gate;
@@ -74,12 +76,13 @@ final class ControlledRole implements RoleMode, ReplicaHost {
         Clock clock = replication.context.clock();
         storedNanos = clock.monotonicNanos();
         replicaFiles = new ReplicaFiles(directory, log, FileOps.system(), clock);
+        learned = new LearnedControllers(directory, FileOps.system());
         Replica.Settings settings = new Replica.Settings(
                 replicaFiles.identity(
                         config.identity(),
                         config.whole(ReplicationKeys.MIN_IN_SYNC),
                         Math.max(MIN_TIMEOUT_MILLIS, config.whole(ReplicationKeys.CONTROLLER_TIMEOUT))),
-                config.list(ReplicationKeys.CONTROLLER_ADDR),
+                learned.before(config.list(ReplicationKeys.CONTROLLER_ADDR)),
                 Duration.ofMillis(Math.max(MIN_LAG_MILLIS, config.get(ReplicationKeys.MAX_LAG))),
                 config.get(ReplicationKeys.LEARNER));
         replica = new Replica(replication.context, settings, this, replication.sender, replicaFiles.epochs());
@@ -259,6 +262,11 @@ final class ControlledRole implements RoleMode, ReplicaHost {
             demotedNanos = replication.context.nowNanos();
         }
         gate.route(route);
+    }
+
+    @Override
+    public void controllersChanged(List<String> addresses) {
+        learned.set(addresses, replication.context.blocking());
     }
 
     @Override

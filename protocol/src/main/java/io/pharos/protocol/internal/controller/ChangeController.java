@@ -1,0 +1,34 @@
+package io.pharos.protocol.internal.controller;
+
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.FieldReader;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CHANGE_CONTROLLER (31150): adds a controller to the {@link Roster}, or removes one. Repeating it changes nothing.
+ * Responses: 0; 2007 from a controller that is not the leader; 29 with the reason.
+ *
+ * @param address null to remove the controller
+ */
+public record ChangeController(String id, @Nullable String address) implements Request {
+    public static final RequestSpec<ChangeController> SPEC = new RequestSpec<>(31_150, "CHANGE_CONTROLLER", command -> {
+        FieldReader fields = new FieldReader("CHANGE_CONTROLLER", command.ext());
+        return new ChangeController(fields.text("id"), fields.flag("remove") ? null : fields.text("address"));
+    });
+
+    @Override
+    public RequestSpec<ChangeController> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder()
+                .put("id", id)
+                .put("address", address)
+                .put("remove", address == null)
+                .build();
+    }
+}
