@@ -9,6 +9,7 @@ import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.remoting.RemotingClient;
+import io.pharos.server.config.ConfigStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -39,11 +40,14 @@ final class FellowSetup {
     }
 
     /** Asks now and from now on. */
-    static void start(NameServerConfig config, Fellows fellows, EventLoop deciding) {
-        if (!config.peers().isEmpty()) {
-            deciding.execute(fellows::poll);
-            deciding.every(Duration.ofMillis(config.get(NameServerKeys.PEER_POLL_MILLIS)), fellows::poll);
-        }
+    static void start(ConfigStore<?> settings, Fellows fellows, EventLoop deciding) {
+        Runnable update = () -> {
+            fellows.addresses(settings.current().list(NameServerKeys.PEERS));
+            fellows.poll();
+        };
+        settings.onChange(live -> deciding.execute(update));
+        deciding.execute(update);
+        deciding.every(Duration.ofMillis(settings.current().get(NameServerKeys.PEER_POLL_MILLIS)), fellows::poll);
     }
 
     static void show(Fellows fellows, NameServerMetrics metrics) {

@@ -142,7 +142,7 @@ public final class NameServer implements AutoCloseable {
                 .observer(metrics)
                 .start();
         controller = startController(clock);
-        begin(copying, clock);
+        begin(settings, copying, clock);
     }
 
     private boolean lacksQuorum() {
@@ -162,10 +162,11 @@ public final class NameServer implements AutoCloseable {
     }
 
     /** What goes on by itself, and what may begin now that all is there. */
-    private void begin(boolean copying, Clock clock) {
+    private void begin(ConfigStore<LiveSettings> settings, boolean copying, Clock clock) {
         showState(copying, clock);
         timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
-        FellowSetup.start(config, fellows, deciding);
+        FellowSetup.start(settings, fellows, deciding);
+
         if (copying) {
             copier.every(Duration.ofMillis(config.get(NameServerKeys.ROUTE_COPY_MILLIS)), copy::saveIfDue);
         }

@@ -6,6 +6,7 @@ import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** All settings of one name server. Immutable. */
@@ -26,7 +27,16 @@ public final class NameServerConfig extends Settings {
      * @throws IOException when files are there that cannot be read at all; names file and reason
      */
     public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter noise) throws IOException {
-        return ConfigStore.open(this, dataFolder(), LiveSettings::of, ops, noise);
+        return ConfigStore.open(this, dataFolder(), NameServerConfig::validated, ops, noise);
+    }
+
+    private static LiveSettings validated(Settings settings) {
+        List<String> problems = new ArrayList<>();
+        NameServerConfigReader.checkPeers(settings, problems);
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(problems.get(0));
+        }
+        return LiveSettings.of(settings);
     }
 
     /** What requests look at, until it is changed. */

@@ -123,8 +123,8 @@ public final class NameServerConfigReader {
         }
     }
 
-    private static void checkPeers(NameServerConfig config, List<String> problems) {
-        List<String> peers = config.peers();
+    static void checkPeers(Settings config, List<String> problems) {
+        List<String> peers = config.list(NameServerKeys.PEERS);
         for (String peer : peers) {
             String problem = Names.addressProblem(peer);
             if (problem != null) {

@@ -188,7 +188,7 @@ public final class NameServerKeys {
     public static final ConfigKey<String> PEERS = text(
             "peers",
             "",
-            Use.PLACE,
+            Use.LIVE,
             "Peer name servers to learn fences from, host:port separated by semicolons; at most 16.");
     public static final ConfigKey<Long> PEER_POLL_MILLIS = number(
             "peerPollIntervalMillis", 5_000, 100, 3_600_000, Use.START, "Milliseconds between polls of each peer.");

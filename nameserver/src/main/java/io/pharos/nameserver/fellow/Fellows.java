@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class Fellows {
     private static final int NONCE_BYTES = 16;
 
-    private final List<Fellow> fellows;
+    private volatile List<Fellow> fellows;
     private final Asker asker;
     private final @Nullable Supplier<Credential> credential;
     private final SecureRandom random = new SecureRandom();
@@ -78,6 +78,17 @@ public final class Fellows {
         this.routes = routes;
         this.clock = clock;
         this.executor = executor;
+    }
+
+    /** Replaces the peers, and keeps what is known of those that stay. Call it on the executor. */
+    public void addresses(List<String> addresses) {
+        List<Fellow> before = fellows;
+        fellows = addresses.stream()
+                .map(address -> before.stream()
+                        .filter(peer -> peer.address().equals(address))
+                        .findFirst()
+                        .orElseGet(() -> new Fellow(address, store)))
+                .toList();
     }
 
     /** Asks each fellow whose last answer is there. Call it at the start and then periodically, on the executor. */
