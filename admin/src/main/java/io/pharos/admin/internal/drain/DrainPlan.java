@@ -19,7 +19,7 @@ import java.util.Optional;
 public record DrainPlan(String broker, List<String> problems, List<String> warnings) {
     private static final int MAX_NAMED_TOPICS = 100;
 
-    static DrainPlan check(BrokerClient broker) {
+    public static DrainPlan check(BrokerClient broker) {
         Map<String, TopicConfig> topics = broker.topics();
         RouteSnapshot routes = RouteSnapshot.read(broker, topics.keySet());
         if (routes.writable().value().isEmpty()) {

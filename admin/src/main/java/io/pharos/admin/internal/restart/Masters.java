@@ -1,0 +1,83 @@
+package io.pharos.admin.internal.restart;
+
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Group;
+import io.pharos.admin.internal.cluster.ReplicaGroups.Replica;
+import io.pharos.admin.internal.cluster.Topology;
+import io.pharos.admin.internal.rpc.AdminClient;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Moves master roles, always to the machine that has the fewest. */
+record Masters(AdminClient client, Waiter waiter) {
+    /** An election. */
+    record Move(Group group, Replica to) {}
+
+    /** Makes sure that another replica is the master of a group under a controller. */
+    void moveAway(Server server) throws InterruptedException {
+        waiter.until(() -> {
+            ClusterView cluster = ClusterView.read(client);
+            Group group = cluster.group(server.group()).orElse(null);
+            if (group == null || group.controllers().isEmpty()) {
+                return Optional.empty();
+            }
+            if (ClusterView.master(group)
+                    .filter(master -> master.address().equals(server.address()))
+                    .isPresent()) {
+                successor(group, mastersByHost(cluster.replication().groups()))
+                        .ifPresent(to -> elect(new Move(group, to)));
+            }
+            return Optional.empty();
+        });
+    }
+
+    /** Moves masters until no move makes their numbers per machine more even. */
+    void spread() throws InterruptedException {
+        waiter.until(() -> {
+            Optional<Move> move =
+                    nextMove(ClusterView.read(client).replication().groups());
+            move.ifPresent(this::elect);
+            return move.flatMap(done -> Refusal.forNow("the masters are being spread over the machines"));
+        });
+    }
+
+    static Optional<Move> nextMove(List<Group> groups) {
+        Map<String, Long> masters = mastersByHost(groups);
+        return groups.stream()
+                .filter(group -> !group.controllers().isEmpty() && group.hasMaster())
+                .flatMap(group -> successor(group, masters).map(to -> new Move(group, to)).stream())
+                .filter(move ->
+                        count(masters, ClusterView.master(move.group()).orElseThrow()) > count(masters, move.to()) + 1)
+                .findFirst();
+    }
+
+    private static Optional<Replica> successor(Group group, Map<String, Long> masters) {
+        return group.replicas().stream()
+                .filter(replica -> replica.role() == Topology.Role.SLAVE && ClusterView.isHealthy(replica))
+                .min(Comparator.comparingLong(replica -> count(masters, replica)));
+    }
+
+    private static long count(Map<String, Long> masters, Replica replica) {
+        return masters.getOrDefault(Addresses.host(replica.address()), 0L);
+    }
+
+    private static Map<String, Long> mastersByHost(List<Group> groups) {
+        return groups.stream()
+                .flatMap(group -> ClusterView.master(group).stream())
+                .collect(Collectors.groupingBy(master -> Addresses.host(master.address()), Collectors.counting()));
+    }
+
+    private void elect(Move move) {
+        new ControllerAdmin(client)
+                .elect(
+                        move.group().controllers(),
+                        move.group().name(),
+                        move.to().id(),
+                        false);
+        waiter.report("moved the master of " + move.group().name() + " to "
+                + move.to().address());
+    }
+}

@@ -1,0 +1,292 @@
+package io.pharos.admin.internal.restart;
+
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.drain.DrainPlan;
+import io.pharos.admin.internal.restart.Permits.Permit;
+import io.pharos.admin.internal.restart.RestartStatus.State;
+import io.pharos.admin.internal.restart.RestartStatus.Step;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.extension.LiftFence;
+import io.pharos.protocol.extension.SetFence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Restarts every server of a cluster, one at a time. All progress is on the name servers. Not thread-safe. */
+public final class RollingRestart {
+    /** The scope of the permit that keeps a second restart from running. */
+    static final String SCOPE = "restart";
+
+    private static final Duration LIFETIME = Duration.ofSeconds(30);
+    private static final String FENCE_REASON = "restart";
+
+    private final AdminClient client;
+    private final Options options;
+    private final Consumer<String> progress;
+    private final List<String> nameServers;
+    private final Permits permits;
+    private final Waiter waiter;
+    private final String id = UUID.randomUUID().toString();
+    private @Nullable Permit permit;
+    private RestartStatus status;
+
+    /**
+     * How to restart.
+     *
+     * @param action restarts one server; null if the operator does that
+     * @param timeout for each wait
+     * @param force also restarts servers that the cluster cannot do without
+     * @param startOver does not resume an unfinished restart
+     */
+    public record Options(@Nullable ServerAction action, Duration timeout, boolean force, boolean startOver) {}
+
+    /** What a restart would do. It would refuse to start if there are {@code problems}. */
+    public record Plan(List<Step> steps, List<String> problems, List<String> warnings) {}
+
+    /** Reads the cluster, and changes nothing. */
+    public RollingRestart(AdminClient client, Options options, Consumer<String> progress) {
+        this.client = client;
+        this.options = options;
+        this.progress = progress;
+        ClusterView cluster = ClusterView.read(client);
+        nameServers = cluster.nameServers();
+        permits = new Permits(client, nameServers);
+        waiter = new Waiter(client.clock(), options.timeout(), this::report, this::renewIfDue);
+        status = load(cluster);
+    }
+
+    private RestartStatus load(ClusterView cluster) {
+        Optional<RestartStatus> last = RestartStatus.read(client, nameServers);
+        return last.filter(unfinished -> unfinished.state() != State.DONE && !options.startOver())
+                .orElseGet(() -> new RestartStatus(
+                        last.map(RestartStatus::revision).orElse(0L),
+                        State.RUNNING,
+                        Instant.ofEpochMilli(client.clock().wallMillis()),
+                        cluster.servers().stream()
+                                .map(server -> new Step(server, "", false))
+                                .toList(),
+                        ""));
+    }
+
+    public Plan plan() {
+        ClusterView cluster = ClusterView.read(client);
+        StopRules rules = new StopRules(client, cluster);
+        List<String> problems = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        for (Step step : status.steps().stream().filter(each -> !each.done()).toList()) {
+            Server server = step.server();
+            Optional<Refusal> unready = new Readiness(client, cluster).check(server);
+            if (unready.isPresent()) {
+                warnings.add(unready.get().reason());
+            } else if (rules.needsWritesStopped(server)) {
+                DrainPlan drain = DrainPlan.check(new Discovery(client).broker(server.group()));
+                drain.problems().forEach(problem -> problems.add(server + ": " + problem));
+                drain.warnings().forEach(warning -> warnings.add(server + ": " + warning));
+            } else {
+                rules.check(server)
+                        .ifPresent(refusal ->
+                                (refusal.permanent() ? problems : warnings).add(server + ": " + refusal.reason()));
+            }
+        }
+        return new Plan(status.steps(), problems, warnings);
+    }
+
+    /** Runs to the end, or throws at the first failure. */
+    public RestartStatus run() throws InterruptedException {
+        new Waiter(client.clock(), LIFETIME.plusSeconds(5), progress)
+                .until(() -> renew()
+                        ? Optional.empty()
+                        : Refusal.forNow("another restart is running, or was interrupted a moment ago"));
+        try {
+            status = load(ClusterView.read(client));
+            runSteps();
+            return status;
+        } finally {
+            if (permit != null) {
+                permits.release(permit);
+            }
+        }
+    }
+
+    private void runSteps() throws InterruptedException {
+        try {
+            for (int index = 0; index < status.steps().size(); index++) {
+                if (!status.steps().get(index).done()) {
+                    restart(index);
+                }
+            }
+            new Masters(client, waiter).spread();
+            save(status.with(State.DONE, "restarted " + status.steps().size() + " servers"));
+        } catch (AdminException failure) {
+            if (permit != null) {
+                saveIfPossible(status.with(State.FAILED, failure.getMessage()));
+            }
+            throw failure;
+        }
+    }
+
+    private void restart(int index) throws InterruptedException {
+        Step step = status.steps().get(index);
+        Server server = step.server();
+        report("[" + (index + 1) + "/" + status.steps().size() + "] " + server);
+        Stopping stopping = new Stopping(client, nameServers, waiter, server);
+        if (step.run().isEmpty() || !Runs.restarted(step.run(), runOf(server))) {
+            // One process may hold a name server and a broker, so the other groups must be whole too.
+            awaitReady(other -> !other.equals(server));
+            if (server.role() == Server.Role.MASTER) {
+                moveMasters();
+            }
+            stopWrites(server);
+            stopping.acquire(options.force());
+            new Masters(client, waiter).moveAway(server);
+            String before = runOf(server);
+            save(status.with(index, new Step(server, before, false)));
+            replaceProcess(stopping, server, before);
+        }
+        awaitReady(server::equals);
+        resumeWrites(server);
+        stopping.release();
+        save(status.with(index, new Step(server, status.steps().get(index).run(), true)));
+    }
+
+    private void replaceProcess(Stopping stopping, Server server, String before) throws InterruptedException {
+        ServerAction action = options.action();
+        if (action != null) {
+            stopping.perform(action, server);
+        }
+        // An older name server does not identify its run. Its command's exit code, or a gap in its responses, must do.
+        AtomicReference<String> last =
+                new AtomicReference<>(action != null && before.equals(Runs.UNKNOWN) ? Runs.DOWN : before);
+        stopping.until(() -> {
+            String now = runOf(server);
+            if (Runs.restarted(Objects.requireNonNull(last.get()), now)) {
+                return Optional.empty();
+            }
+            if (now.equals(Runs.DOWN)) {
+                last.compareAndSet(Runs.UNKNOWN, now);
+                return Refusal.forNow(server.address() + " does not respond");
+            }
+            return Refusal.forNow(
+                    action == null
+                            ? "restart " + server.address() + " now"
+                            : server.address() + " still runs in its old process");
+        });
+    }
+
+    /** A former master relays for up to 35 s before it stops. Moving all masters first lets these periods overlap. */
+    private void moveMasters() throws InterruptedException {
+        for (Step step : status.steps()) {
+            if (!step.done() && step.server().role() == Server.Role.MASTER) {
+                new Masters(client, waiter).moveAway(step.server());
+            }
+        }
+    }
+
+    private void awaitReady(Predicate<Server> selected) throws InterruptedException {
+        waiter.until(() -> {
+            Readiness readiness = new Readiness(client, ClusterView.read(client));
+            return status.steps().stream()
+                    .map(Step::server)
+                    .filter(selected)
+                    .flatMap(server -> readiness.check(server).stream())
+                    .findFirst();
+        });
+    }
+
+    /** An operator's own fence stays as it is. */
+    private void stopWrites(Server server) {
+        if (new StopRules(client, ClusterView.read(client)).needsWritesStopped(server)
+                && !runOf(server).equals(Runs.DOWN)) {
+            List<FenceAdmin.Fence> fences = fencesOn(server);
+            for (String address : nameServers) {
+                if (fences.stream().noneMatch(fence -> fence.nameServer().equals(address))) {
+                    client.call(address, new SetFence(null, server.group(), null, FENCE_REASON, null));
+                }
+            }
+            report("stopped the writes to " + server.group());
+        }
+    }
+
+    private void resumeWrites(Server server) throws InterruptedException {
+        waiter.until(() -> {
+            for (FenceAdmin.Fence fence : fencesOn(server)) {
+                if (fence.reason().equals(FENCE_REASON)) {
+                    client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));
+                }
+            }
+            return Optional.empty();
+        });
+    }
+
+    private List<FenceAdmin.Fence> fencesOn(Server server) {
+        if (server.role() == Server.Role.NAMESERVER || server.role() == Server.Role.SLAVE) {
+            return List.of();
+        }
+        Partial<List<FenceAdmin.Fence>> fences = new FenceAdmin(client).list(nameServers);
+        fences.requireComplete();
+        return fences.value().stream()
+                .filter(fence -> fence.isOn(server.group(), null))
+                .toList();
+    }
+
+    private String runOf(Server server) {
+        return Runs.of(client, server.role(), server.address());
+    }
+
+    private void report(String text) {
+        progress.accept(text);
+        saveIfPossible(status.with(State.RUNNING, text));
+    }
+
+    private void save(RestartStatus next) {
+        status = next;
+        status.write(client, nameServers);
+    }
+
+    private void saveIfPossible(RestartStatus next) {
+        try {
+            save(next);
+        } catch (AdminException failure) {
+            progress.accept("the progress was not stored: " + failure.getMessage());
+        }
+    }
+
+    private boolean renew() {
+        Permit next = permits.acquire(SCOPE, id, Runs.UNKNOWN, LIFETIME, other -> false);
+        boolean granted = next.holder().equals(id);
+        if (granted) {
+            if (permit != null) {
+                permits.release(permit);
+            }
+            permit = next;
+        }
+        return granted;
+    }
+
+    private void renewIfDue() {
+        Permit held = permit;
+        long left = held == null ? 0 : held.expiresMillis() - client.clock().wallMillis();
+        boolean lost;
+        try {
+            lost = left < LIFETIME.toMillis() * 2 / 3 && !renew() && left <= 0;
+        } catch (AdminException noMajority) {
+            // Another restart cannot start without a majority either.
+            return;
+        }
+        if (lost) {
+            permit = null;
+            throw AdminException.rejected("another restart has taken over");
+        }
+    }
+}
