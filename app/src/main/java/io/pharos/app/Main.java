@@ -25,12 +25,16 @@ import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
 import io.pharos.app.internal.messaging.ProduceCommand;
 import io.pharos.app.internal.quota.QuotaCommand;
+import io.pharos.app.internal.restart.ControllersCommand;
+import io.pharos.app.internal.restart.NameServerCommands;
 import io.pharos.app.internal.restart.OkToStopCommand;
+import io.pharos.app.internal.restart.RestartCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -56,9 +60,25 @@ public final class Main {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
         }
+        shortenNameCache();
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         System.exit(run(Environment.system(), out, err, args));
+    }
+
+    /** A peer can return under its name with a new address, and the JDK would keep the old one for 30 s. */
+    private static void shortenNameCache() {
+        Map.of(
+                        "networkaddress.cache.ttl",
+                        "sun.net.inetaddr.ttl",
+                        "networkaddress.cache.negative.ttl",
+                        "sun.net.inetaddr.negative.ttl")
+                .forEach((key, jdkFlag) -> {
+                    // gRPC, which Ratis uses, reads the system property.
+                    String seconds = System.getProperty(key, System.getProperty(jdkFlag, "1"));
+                    System.setProperty(key, seconds);
+                    Security.setProperty(key, seconds);
+                });
     }
 
     static int run(PrintWriter out, PrintWriter err, String... args) {
@@ -105,7 +125,12 @@ public final class Main {
         IntConsumer end = Runtime.getRuntime()::halt;
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("standalone", () -> new StandaloneCommand(end));
-        commands.put("nameserver", () -> new NameServerCommand(end));
+        commands.put(
+                "nameserver",
+                () -> new CommandLine(new NameServerCommand(end))
+                        .addSubcommand(new NameServerCommands.Add())
+                        .addSubcommand(new NameServerCommands.Replace())
+                        .addSubcommand(new NameServerCommands.Remove()));
         commands.put(
                 "broker",
                 () -> new CommandLine(new BrokerCommand(end))
@@ -126,8 +151,10 @@ public final class Main {
         commands.put("apply", ApplyCommand::new);
         commands.put("cluster", ClusterCommand::new);
         commands.put("replica", ReplicaCommand::new);
+        commands.put("controller", ControllersCommand::new);
         commands.put("doctor", DoctorCommand::new);
         commands.put("ok-to-stop", OkToStopCommand::new);
+        commands.put("restart", RestartCommand::new);
         commands.put("drain", DrainCommand::new);
         commands.put("undrain", UndrainCommand::new);
         commands.put("config", ConfigCommand::new);
@@ -143,7 +170,9 @@ public final class Main {
     private static boolean mayStartServer(String[] args) {
         return args.length > 0
                 && (SERVERS.contains(args[0]) || args[0].startsWith("@"))
-                && !(args.length > 1 && Set.of("copy-metadata", "elect").contains(args[1]));
+                && !(args.length > 1
+                        && Set.of("copy-metadata", "elect", "add", "replace", "remove")
+                                .contains(args[1]));
     }
 
     static int execute(CommandLine line, PrintWriter err, String... args) {

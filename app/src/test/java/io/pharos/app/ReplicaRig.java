@@ -14,6 +14,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,8 +42,10 @@ final class ReplicaRig implements AutoCloseable {
     private final Map<Integer, NameServer> nameServers = new HashMap<>();
     private final Map<Integer, Integer> ports = new HashMap<>();
     private final Map<Integer, Broker> brokers = new HashMap<>();
-    private final AdminClient admin;
+    private AdminClient admin;
     private final List<String> settings;
+    private final int founders;
+    private final Map<String, String> nameServerSettings = new HashMap<>();
     private volatile long aheadMillis;
 
     private final Clock clock = new Clock() {
@@ -59,6 +62,14 @@ final class ReplicaRig implements AutoCloseable {
 
     /** Starts the name servers. Settings are {@code key=value}, for all brokers. */
     ReplicaRig(Path folder, int controllerCount, String... settings) throws Exception {
+        this(folder, controllerCount, Map.of(), settings);
+    }
+
+    /** The same with more settings for all name servers. */
+    ReplicaRig(Path folder, int controllerCount, Map<String, String> forNameServers, String... settings)
+            throws Exception {
+        founders = controllerCount;
+        nameServerSettings.putAll(forNameServers);
         this.folder = folder;
         this.settings = List.of(settings);
         for (int i = 0; i < controllerCount; i++) {
@@ -70,33 +81,36 @@ final class ReplicaRig implements AutoCloseable {
                 new AdminConfig(List.of(addresses().split(";", -1)), Duration.ofMinutes(1), null, null), clock);
     }
 
+    /** The first name servers, which the brokers' files name. */
     private String addresses() {
-        return nameServerPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(";"));
+        return IntStream.rangeClosed(1, founders).mapToObj(this::nameServer).collect(Collectors.joining(";"));
     }
 
     void startNameServers() throws Exception {
-        String peers = IntStream.range(0, controllers.size())
-                .mapToObj(i -> "n" + (i + 1) + "-" + controllers.get(i))
-                .collect(Collectors.joining(";"));
-        for (int machine = 1; machine <= controllers.size(); machine++) {
+        for (int machine = 1; machine <= founders; machine++) {
             if (!nameServers.containsKey(machine)) {
-                nameServers.put(
-                        machine,
-                        TestCluster.startNameServer(
-                                nameServerDirectory(machine),
-                                Map.of(
-                                        "listenPort",
-                                        nameServerPorts.get(machine - 1).toString(),
-                                        "enableControllerInNamesrv",
-                                        "true",
-                                        "controllerDLegerPeers",
-                                        peers,
-                                        "controllerDLegerSelfId",
-                                        "n" + machine,
-                                        "controllerRaftPortOffset",
-                                        "1")));
+                startNameServer(machine);
             }
         }
+    }
+
+    /** A machine after the first ones is configured with all before it. */
+    void startNameServer(int machine) throws Exception {
+        while (controllers.size() < machine) {
+            nameServerPorts.add(TestPorts.reserve());
+            controllers.add("127.0.0.1:" + TestPorts.reserve());
+        }
+        Map<String, String> flags = new HashMap<>(nameServerSettings);
+        flags.put("listenPort", nameServerPorts.get(machine - 1).toString());
+        flags.put("enableControllerInNamesrv", "true");
+        flags.put(
+                "controllerDLegerPeers",
+                IntStream.rangeClosed(1, Math.max(founders, machine))
+                        .mapToObj(peer -> "n" + peer + "-" + controller(peer))
+                        .collect(Collectors.joining(";")));
+        flags.put("controllerDLegerSelfId", "n" + machine);
+        flags.put("controllerRaftPortOffset", "1");
+        nameServers.put(machine, TestCluster.startNameServer(nameServerDirectory(machine), flags));
     }
 
     void stopNameServers() {
@@ -106,6 +120,20 @@ final class ReplicaRig implements AutoCloseable {
 
     void stopNameServer(int machine) {
         nameServers.remove(machine).close();
+    }
+
+    void signWith(Credential credential) {
+        List<String> addresses = admin.nameServers();
+        admin.close();
+        admin = new AdminClient(new AdminConfig(addresses, Duration.ofMinutes(1), null, credential), clock);
+    }
+
+    /** Starts a broker, after stopping it if it runs. */
+    void restart(int machine) throws Exception {
+        if (brokers.containsKey(machine)) {
+            stop(machine);
+        }
+        start(machine);
     }
 
     AdminClient admin() {
@@ -155,7 +183,7 @@ final class ReplicaRig implements AutoCloseable {
                                 "diskMaxUsedSpaceRatio=95",
                                 "flushConsumerOffsetInterval=200",
                                 "enableControllerMode=true",
-                                "controllerAddr=" + String.join(";", controllers),
+                                "controllerAddr=" + String.join(";", controllers.subList(0, founders)),
                                 "controllerHeartBeatTimeoutMills=30000",
                                 "haMaxTimeSlaveNotCatchup=5000",
                                 "slaveTimeout=30000",

@@ -190,7 +190,8 @@ public final class ControllerAdmin {
         client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
     }
 
-    private String leader(List<String> controllers) {
+    /** The address of the leader. Throws if there is none. */
+    public String leader(List<String> controllers) {
         List<Voter> voters = voters(controllers);
         return voters.stream()
                 .filter(voter -> voter.role() == Role.LEADER)

@@ -29,7 +29,7 @@ public record KeyValues(String server, SortedMap<String, String> values) {
     }
 
     /** Servers read updates as Java properties. */
-    static ByteBuffer encode(Map<String, String> changes) {
+    public static ByteBuffer encode(Map<String, String> changes) {
         Properties properties = new Properties();
         changes.forEach(properties::setProperty);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

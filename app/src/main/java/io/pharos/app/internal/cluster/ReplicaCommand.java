@@ -2,6 +2,7 @@ package io.pharos.app.internal.cluster;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.app.internal.cli.CommandGroup;
+import io.pharos.app.internal.restart.ReplicaCommands;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -10,7 +11,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "replica",
         description = "Manages the replicas of broker groups in controller mode.",
-        subcommands = ReplicaCommand.Remove.class)
+        subcommands = {
+            ReplicaCommands.Add.class,
+            ReplicaCommands.Replace.class,
+            ReplicaCommands.Retire.class,
+            ReplicaCommand.Remove.class
+        })
 public final class ReplicaCommand extends CommandGroup {
     @Command(
             name = "remove",

@@ -1,0 +1,158 @@
+package io.pharos.admin.internal.restart;
+
+import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
+import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
+import io.pharos.protocol.route.ClusterInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds and removes name servers in the run-time settings of the running servers, which store them. Can be repeated. */
+public record NameServerChanges(AdminClient client, Waiter waiter) {
+    private static final String BROKER_KEY = "namesrvAddr";
+    private static final String PEERS_KEY = "peers";
+
+    /** The key-value store cannot list its namespaces. These are the ones that Pharos uses. */
+    private static final List<String> NAMESPACES =
+            List.of("ORDER_TOPIC_CONFIG", Permits.NAMESPACE, RestartStatus.NAMESPACE);
+
+    /** Returns all name servers, once the new one lists every broker. */
+    public List<String> add(String address) throws InterruptedException {
+        Addresses.check(address);
+        waiter.until(() -> Runs.of(client, Server.Role.NAMESERVER, address).equals(Runs.DOWN)
+                ? Refusal.forNow("start the name server at " + address)
+                : Optional.empty());
+        ClusterView cluster = ClusterView.read(client);
+        List<String> current = registered(cluster);
+        List<String> others = current.stream()
+                .filter(other -> !Addresses.same(other, address))
+                .toList();
+        List<String> next = others.size() < current.size()
+                ? current
+                : Stream.concat(current.stream(), Stream.of(address)).toList();
+        // It gets fences and entries before any route, so that it never routes writes to a fenced broker.
+        copyEntries(others, address);
+        setPeers(next);
+        waiter.until(() -> fences(List.of(address)).containsAll(fences(others))
+                ? Optional.empty()
+                : Refusal.forNow(address + " has not learned the fences of its peers"));
+        setOnBrokers(cluster, next);
+        waiter.until(() -> {
+            Set<String> missing = new TreeSet<>(running(ClusterView.read(client)));
+            client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode)
+                    .brokers()
+                    .values()
+                    .forEach(data -> missing.removeAll(data.addresses().values()));
+            return missing.isEmpty()
+                    ? Optional.empty()
+                    : Refusal.forNow("the brokers " + missing + " have not registered with " + address);
+        });
+        waiter.report("added name server " + address);
+        return next;
+    }
+
+    /** Returns the remaining name servers. The brokers unregister from the removed one. */
+    public List<String> remove(String address) {
+        Addresses.check(address);
+        ClusterView cluster = ClusterView.read(client);
+        List<String> next = registered(cluster).stream()
+                .filter(other -> !Addresses.same(other, address))
+                .toList();
+        long responding = next.stream()
+                .filter(other -> !Runs.of(client, Server.Role.NAMESERVER, other).equals(Runs.DOWN))
+                .count();
+        if (responding <= next.size() / 2) {
+            throw AdminException.rejected("without " + address + ", only " + responding + " of " + next.size()
+                    + " name servers would respond; start or add another one first");
+        }
+        setPeers(next);
+        setOnBrokers(cluster, next);
+        waiter.report("removed name server " + address);
+        return next;
+    }
+
+    /** The name servers of the brokers. The caller's own list may be outdated. */
+    private List<String> registered(ClusterView cluster) {
+        List<String> all = new ArrayList<>();
+        for (String broker : running(cluster)) {
+            KeyValues config = ClusterView.process(client, broker).config();
+            if (config.isTrue("fetchNameSrvAddrByDnsLookup")) {
+                throw AdminException.rejected(
+                        "broker " + broker + " finds its name servers in DNS; change the DNS record instead");
+            }
+            for (String address : ControllerAdmin.addresses(config.values().getOrDefault(BROKER_KEY, ""))) {
+                if (Addresses.find(all, address).isEmpty()) {
+                    all.add(address);
+                }
+            }
+        }
+        return all.isEmpty() ? cluster.nameServers() : all;
+    }
+
+    private static List<String> running(ClusterView cluster) {
+        return cluster.views().keySet().stream()
+                .flatMap(address -> cluster.brokersAt(address).stream())
+                .distinct()
+                .toList();
+    }
+
+    private void setOnBrokers(ClusterView cluster, List<String> nameServers) {
+        List<String> running = running(cluster);
+        String list = String.join(";", nameServers);
+        running.forEach(broker -> ClusterView.process(client, broker).updateConfig(Map.of(BROKER_KEY, list)));
+        cluster.servers().stream()
+                .filter(server -> server.role() != Server.Role.NAMESERVER && !running.contains(server.address()))
+                .forEach(server -> waiter.report(
+                        "warning: " + server + " is down and keeps its list; repeat this command if it returns"));
+    }
+
+    private void setPeers(List<String> nameServers) {
+        for (String address : nameServers) {
+            if (Runs.of(client, Server.Role.NAMESERVER, address).equals(Runs.DOWN)) {
+                waiter.report("warning: name server " + address
+                        + " is down and keeps its peers; repeat this command if it returns");
+                continue;
+            }
+            try {
+                client.call(
+                        address,
+                        new UpdateNamesrvConfig(KeyValues.encode(Map.of(PEERS_KEY, String.join(";", nameServers)))));
+            } catch (AdminException failure) {
+                throw AdminException.rejected(
+                        failure.getMessage() + ". A name server of an older release must be upgraded first");
+            }
+        }
+    }
+
+    private void copyEntries(List<String> from, String to) {
+        for (String namespace : NAMESPACES) {
+            SharedTable target = new SharedTable(client, List.of(to), namespace);
+            Map<String, String> present = target.read().iterator().next();
+            Map<String, String> entries = new TreeMap<>();
+            client.gather(from, source -> new SharedTable(client, List.of(source), namespace).read())
+                    .value()
+                    .values()
+                    .forEach(tables -> tables.forEach(entries::putAll));
+            entries.keySet().removeAll(present.keySet());
+            entries.forEach(target::put);
+        }
+    }
+
+    private Set<String> fences(List<String> nameServers) {
+        return new FenceAdmin(client)
+                .list(nameServers).value().stream()
+                        .map(fence -> fence.broker() + " " + fence.topic())
+                        .collect(Collectors.toSet());
+    }
+}

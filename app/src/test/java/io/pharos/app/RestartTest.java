@@ -1,0 +1,203 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.restart.RestartStatus;
+import io.pharos.protocol.auth.Credential;
+import io.pharos.testkit.CommandHook;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The procedures of restart.md, with servers in this process. */
+class RestartTest {
+    private static final String SERVERS = "{\"accessKey\":\"servers\",\"secretKey\":\"server-secret\"}";
+
+    @TempDir
+    private Path folder;
+
+    private ReplicaRig rig;
+    private CommandHook hook;
+    private final List<String> calls = new ArrayList<>();
+
+    @BeforeEach
+    void createHook() throws IOException {
+        hook = new CommandHook(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    @Test
+    void securedClusterRestartsInOrderAndResumesAfterAFailure() throws Exception {
+        Path admin = Files.writeString(
+                folder.resolve("admin.json"),
+                "{\"credentials\":[{\"accessKey\":\"admin\",\"secretKey\":\"admin-secret\"}]}");
+        Path key = Files.writeString(
+                folder.resolve("users.key"), Base64.getEncoder().encodeToString(new byte[32]));
+        for (Path secret : List.of(admin, key)) {
+            Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+        }
+        rig = new ReplicaRig(
+                folder,
+                3,
+                Map.of("authenticationEnabled", "true", "innerClientAuthenticationCredentials", SERVERS),
+                "authenticationEnabled=true",
+                "authorizationEnabled=true",
+                "innerClientAuthenticationCredentials=" + SERVERS,
+                "initAuthenticationUser={\"username\":\"admin\",\"password\":\"admin-secret\"}",
+                "userKeyFile=" + key);
+        rig.signWith(new Credential("admin", "admin-secret"));
+        rig.startGroup(3);
+        int master = rig.awaitHealthy();
+        int[] slaves =
+                IntStream.rangeClosed(1, 3).filter(machine -> machine != master).toArray();
+        List<String> sent = rig.send(master, "m", 3, 10);
+        String restart = "restart --credentials " + admin + " --exec " + hook.command();
+        assertThat(rig.run(restart + " --dry-run")).containsSubsequence("nameserver", "slave", "master");
+        assertThat(RestartStatus.read(rig.admin())).isEmpty();
+
+        assertThat(run(restart, (role, address) -> {
+                    assertThat(RestartStatus.read(rig.admin()).orElseThrow().state())
+                            .isEqualTo(RestartStatus.State.RUNNING);
+                    if (address.equals(address(slaves[1]))) {
+                        rig.stop(slaves[1]);
+                        throw new IOException("the new version does not start");
+                    }
+                    restart(role, address);
+                }))
+                .contains("the command for " + address(slaves[1]) + " exited with 7", "run the command again");
+        RestartStatus failed = RestartStatus.read(rig.admin()).orElseThrow();
+        assertThat(failed.state()).isEqualTo(RestartStatus.State.FAILED);
+        assertThat(failed.stepsDone()).isEqualTo(4);
+
+        assertThat(run(restart, this::restart)).contains("moved the master of b", "Restarted 6 servers");
+        assertThat(calls)
+                .containsExactly(
+                        "nameserver " + rig.nameServer(1),
+                        "nameserver " + rig.nameServer(2),
+                        "nameserver " + rig.nameServer(3),
+                        "slave " + address(slaves[0]),
+                        "slave " + address(slaves[1]),
+                        "master " + address(master));
+        assertThat(RestartStatus.read(rig.admin()).orElseThrow().state()).isEqualTo(RestartStatus.State.DONE);
+        rig.awaitMessagesEverywhere(sent);
+
+        rig.startNameServer(4);
+        String signed = " --credentials " + admin;
+        assertThat(rig.run("nameserver add " + rig.nameServer(4) + signed)).contains("added name server");
+        assertThat(rig.run("controller add n4 " + rig.controller(4) + signed)).contains("added controller");
+    }
+
+    @Test
+    void brokersWithoutReplicasAreFencedWhileTheOperatorRestartsThem() throws Exception {
+        rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
+        rig.start(1);
+        rig.awaitOutput("topic create orders", "ok");
+        rig.awaitOutput(
+                "restart", "the only name server", "no other writable broker has these topics: orders", "--force");
+
+        CompletableFuture<String> result = start("restart --force");
+        awaitDetail("restart " + rig.nameServer(1) + " now");
+        restart("nameserver", rig.nameServer(1));
+        awaitDetail("restart " + address(1) + " now");
+        assertThat(rig.run("fence list")).contains("restart");
+        restart("broker", address(1));
+
+        assertThat(result.join()).contains("Restarted 2 servers");
+        assertThat(rig.run("fence list")).doesNotContain("restart");
+    }
+
+    @Test
+    void everyServerIsReplacedWhileTheOthersRun() throws Exception {
+        rig = new ReplicaRig(folder, 1);
+        rig.startGroup(3);
+        List<String> sent = new ArrayList<>(rig.send(1, "m", 3, 10));
+        rig.awaitOutput("fence set --topic orders --reason closed --yes", " ok ");
+        assertThat(rig.run("controller remove n1")).contains("only 0 of 0");
+        assertThat(rig.run("controller remove n7")).contains("does not exist");
+        assertThat(rig.run("controller add n1 127.0.0.1:1")).contains("is in use");
+        assertThat(rig.run("nameserver remove " + rig.nameServer(1))).contains("add another one first");
+
+        rig.startNameServer(2);
+        assertThat(rig.run("controller replace n1 n2 " + rig.controller(2)))
+                .contains("controllerDLegerPeers=n2-" + rig.controller(2) + "\n");
+        assertThat(rig.run("nameserver replace " + rig.nameServer(1) + " " + rig.nameServer(2)))
+                .contains("namesrvAddr=" + rig.nameServer(2) + "\n");
+        rig.stopNameServer(1);
+        String there = " -n " + rig.nameServer(2);
+        assertThat(rig.run("fence list" + there)).contains("closed");
+
+        // Their files still name only the first machine.
+        rig.stopNameServer(2);
+        rig.stop(3);
+        rig.startNameServer(2);
+        rig.start(3);
+        rig.start(4, "namesrvAddr=" + rig.nameServer(2), "controllerAddr=" + rig.controller(2));
+        rig.awaitOutput("broker elect b --replica 1" + there, "is the master");
+        assertThat(run(
+                        "replica replace b 1 " + address(4) + " --exec " + hook.command() + there,
+                        (role, address) -> rig.stop(machine(address))))
+                .contains("moved the master of b", "removed replica 1 of b");
+        sent.addAll(rig.send(rig.awaitHealthy(), "after", 1, 10));
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.run("cluster" + there))
+                .contains(address(3), address(4))
+                .doesNotContain(address(1), rig.controller(1));
+    }
+
+    private void awaitDetail(String text) {
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                RestartStatus.read(rig.admin()).orElseThrow().detail())
+                        .contains(text));
+    }
+
+    private CompletableFuture<String> start(String line) {
+        return CompletableFuture.supplyAsync(() -> rig.run(line + " --wait 2m"), task -> new Thread(task).start());
+    }
+
+    private String run(String line, CommandHook.Action action) throws Exception {
+        CompletableFuture<String> result = start(line);
+        hook.serve(result::isDone, action);
+        return result.join();
+    }
+
+    private void restart(String role, String address) throws Exception {
+        calls.add(role + " " + address);
+        if (role.equals("nameserver")) {
+            rig.stopNameServer(IntStream.rangeClosed(1, 3)
+                    .filter(machine -> rig.nameServer(machine).equals(address))
+                    .findFirst()
+                    .orElseThrow());
+            rig.startNameServers();
+        } else {
+            rig.restart(machine(address));
+        }
+    }
+
+    private int machine(String address) {
+        return IntStream.rangeClosed(1, 4)
+                .filter(machine -> address(machine).equals(address))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String address(int machine) {
+        return rig.broker(machine).ref().address();
+    }
+}
