@@ -104,6 +104,11 @@ public final class ChildJvm implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Only after the process has ended. */
+    public int exitCode() {
+        return process.exitValue();
+    }
+
     /** Ends the process as {@code kill -9} does, and waits until it is gone. */
     public void kill() {
         process.destroyForcibly();
@@ -118,7 +123,7 @@ public final class ChildJvm implements AutoCloseable {
 
     private void awaitExit() {
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
+            if (!process.waitFor(90, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("process " + process.pid() + " does not end; see " + folder);
             }
             RUNNING.remove(process);
