@@ -270,7 +270,7 @@ final class Formation {
     private void join() throws IOException {
         if (!Files.exists(joining)) {
             LOG.error(
-                    "controller is new or has lost its state, and does not vote until the others add it directory=[{}]",
+                    "controller has lost its state or is new, and does not vote until the others add it directory=[{}]",
                     directory);
             markJoining();
         }
