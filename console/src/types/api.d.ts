@@ -29,6 +29,18 @@ declare namespace Api {
     };
     type NameServer = { address: string; brokers: number | null };
     type Cluster = Report<{ cluster: { nameServers: NameServer[]; brokers: Broker[] } }>;
+    type GroupReplica = {
+        id: number;
+        role: "master" | "slave";
+        address: string;
+        up: boolean;
+        inSync: boolean | null;
+        problem: string | null;
+    };
+    type ReplicaGroup = { name: string; epoch: number | null; replicas: GroupReplica[] };
+    type Controller = { address: string; role: "leader" | "follower" | "no_leader" | "failed"; problem: string | null };
+    type Restart = { state: "running" | "interrupted" | "failed" | "done"; steps: { done: boolean }[]; detail: string };
+    type Replication = { groups: ReplicaGroup[]; controllers: Controller[]; restart: Restart | null };
     type Sample = { timeMillis: number; inPerSecond: number | null; outPerSecond: number | null; lag: number | null };
     type Finding = { check: string; subject: string; problem: string; remedy: string };
 

@@ -6,6 +6,7 @@ import { path } from "../router.js";
 import { badge, meter, page } from "../ui/parts.js";
 import { emptyState, loaded } from "../ui/states.js";
 import { table } from "../ui/table.js";
+import { replicationCards, restartProgress } from "./replication.js";
 import { brokerStatus, noBrokers, roleName } from "./topology.js";
 
 const DISK_WARNING_PERCENT = 75;
@@ -62,6 +63,8 @@ export const replicaTable = (brokers) =>
 export function Brokers() {
     /** @type {Resource<Api.Cluster>} */
     const resource = useResource("/cluster");
+    /** @type {Resource<Api.Replication>} */
+    const replication = useResource("/replication");
     /** @param {Api.Cluster} data */
     const content = ({ cluster }) => {
         if (cluster.brokers.length > 0) return replicaTable(cluster.brokers);
@@ -71,6 +74,8 @@ export function Brokers() {
     };
     return page(
         { title: t("Brokers") },
+        restartProgress(replication.data),
         loaded(resource, (data) => el("div.card", content(data))),
+        replicationCards(replication.data),
     );
 }

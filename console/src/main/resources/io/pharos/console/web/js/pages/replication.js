@@ -1,0 +1,86 @@
+import { el } from "../dom.js";
+import { known, none } from "../format.js";
+import { t } from "../i18n.js";
+import { badge, card, meter } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+
+/** @param {Api.Restart} restart */
+function restartCard({ state, steps, detail }) {
+    const done = steps.filter((step) => step.done).length;
+    const status =
+        state === "running"
+            ? badge("info", t("Running"))
+            : badge("bad", state === "failed" ? t("Failed") : t("Interrupted"));
+    return card(
+        t("Rolling restart"),
+        status,
+        el(
+            "div.card-text",
+            meter(done / steps.length, state === "running" ? "info" : "bad"),
+            el("p", t("{0} of {1} servers restarted", done, steps.length)),
+            el("p.mono.muted", detail),
+        ),
+    );
+}
+
+/** @param {Api.GroupReplica} replica */
+function replicaState({ up, inSync, problem }) {
+    if (!up) return badge("bad", t("No response"));
+    return inSync === false || problem ? badge("warn", t("Not in sync")) : badge("ok", t("In sync"));
+}
+
+/** @param {Api.ReplicaGroup[]} groups */
+const groupsCard = (groups) =>
+    card(
+        t("Replicas"),
+        null,
+        table(
+            groups.flatMap((group) => group.replicas.map((replica) => ({ group, replica }))),
+            [
+                { title: t("Name"), class: "nowrap", cell: ({ group }) => group.name },
+                {
+                    title: t("Role"),
+                    cell: ({ replica }) => (replica.role === "master" ? t("Master") : t("Slave {0}", replica.id)),
+                },
+                { title: t("Address"), cell: ({ replica }) => el("span.mono", replica.address) },
+                { title: t("Status"), cell: ({ replica }) => replicaState(replica) },
+                { title: t("Election epoch"), class: "number", cell: ({ group }) => known(group.epoch, String) },
+                { title: t("Problem"), cell: ({ replica }) => replica.problem ?? none() },
+            ],
+        ),
+    );
+
+/** @param {Api.Controller} controller */
+function controllerState({ role }) {
+    if (role === "leader") return badge("ok", t("Leader"));
+    if (role === "follower") return badge("plain", t("Follower"));
+    return badge("bad", role === "failed" ? t("No response") : t("No leader"));
+}
+
+/** @param {Api.Controller[]} controllers */
+const controllersCard = (controllers) =>
+    card(
+        t("Controllers"),
+        null,
+        table(controllers, [
+            { title: t("Address"), cell: ({ address }) => el("span.mono", address) },
+            { title: t("Status"), cell: controllerState },
+            { title: t("Problem"), cell: ({ problem }) => problem ?? none() },
+        ]),
+    );
+
+/**
+ * An unfinished restart. A cluster without one shows nothing.
+ * @param {Api.Replication | undefined} data
+ */
+export const restartProgress = (data) => data?.restart && data.restart.state !== "done" && restartCard(data.restart);
+
+/**
+ * The sync state sets and the controllers. A cluster without replicas shows nothing.
+ * @param {Api.Replication | undefined} data
+ */
+export const replicationCards = (data) =>
+    data && [
+        data.groups.length > 0 && groupsCard(data.groups),
+        data.controllers.length > 0 && controllersCard(data.controllers),
+    ];
