@@ -1,0 +1,97 @@
+{{/* The prefix of all object names. */}}
+{{- define "pharos.name" -}}
+{{ contains "pharos" .Release.Name | ternary .Release.Name (print .Release.Name "-pharos") }}
+{{- end }}
+
+{{- define "pharos.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "pharos.labels" -}}
+app.kubernetes.io/name: pharos
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "pharos.nameServerCount" -}}
+{{ eq (int .Values.replicas) 1 | ternary 1 3 }}
+{{- end }}
+
+{{/* host:port of each pod, separated by semicolons. Takes the root, the StatefulSet's suffix, the pod count and the port. */}}
+{{- define "pharos.addresses" -}}
+{{- $root := index . 0 }}
+{{- $set := print (include "pharos.name" $root) "-" (index . 1) }}
+{{- range $i := until (int (index . 2)) }}
+{{- if $i }};{{ end }}{{ $set }}-{{ $i }}.{{ $set }}.{{ include "pharos.domain" $root }}:{{ index $ 3 }}
+{{- end }}
+{{- end }}
+
+{{- define "pharos.nameServers" -}}
+{{ include "pharos.addresses" (list . "nameserver" (include "pharos.nameServerCount" .) 9876) }}
+{{- end }}
+
+{{/* The groups that have a StatefulSet, separated by spaces. Empty without access to the API server. */}}
+{{- define "pharos.installedGroups" -}}
+{{- $groups := list }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- $labels := .metadata.labels | default dict }}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (hasKey $labels "pharos.io/group") }}
+{{- $groups = append $groups (get $labels "pharos.io/group") }}
+{{- end }}
+{{- end }}
+{{- join " " $groups }}
+{{- end }}
+
+{{/* The fields that every pod has. */}}
+{{- define "pharos.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that every container has. */}}
+{{- define "pharos.container" -}}
+{{- $remedy := "is required: build the archive's Dockerfile and push the image to your registry" -}}
+image: "{{ required (print "image.repository " $remedy) .Values.image.repository }}:{{ required (print "image.tag " $remedy) .Values.image.tag }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "pharos.volumes" -}}
+- {name: tmp, emptyDir: {}}
+- {name: run, emptyDir: {medium: Memory}}
+- {name: scripts, configMap: {name: {{ include "pharos.name" . }}-scripts, defaultMode: 365}} # 0555
+{{- with .Values.auth.secret }}
+- {name: auth, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+{{- end }}
+{{- with .Values.tls.secret }}
+- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+{{- end }}
+{{- end }}
+
+{{- define "pharos.mounts" -}}
+- {name: tmp, mountPath: /tmp}
+- {name: run, mountPath: /run/pharos}
+- {name: scripts, mountPath: /etc/pharos/scripts}
+{{- if .Values.auth.secret }}
+- {name: auth, mountPath: /etc/pharos/auth}
+{{- end }}
+{{- if .Values.tls.secret }}
+- {name: tls, mountPath: /etc/pharos/tls}
+{{- end }}
+{{- end }}

@@ -1,0 +1,24 @@
+{{/* Refuses values and changes that would lose messages or split the cluster. Renders nothing. */}}
+{{- $replicas := int .Values.replicas }}
+{{- if and (eq $replicas 1) (gt (len .Values.groups) 1) }}
+{{- fail "replicas=1 runs one node; list one group, or set replicas=3" }}
+{{- end }}
+{{- range .Values.groups }}
+{{- if has . (list "nameserver" "updated" "grpc" "console") }}
+{{- fail (printf "the chart uses the name %s itself; give the group another one" .) }}
+{{- end }}
+{{- end }}
+{{- $remedy := "install a second release and move the clients to it" }}
+{{- range compact (splitList " " (include "pharos.installedGroups" .)) }}
+{{- $set := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print (include "pharos.name" $) "-" .) }}
+{{- $before := int $set.spec.replicas }}
+{{- if or (lt $replicas $before) (and (eq $before 1) (gt $replicas 1)) }}
+{{- fail (printf "replicas cannot change from %d to %d; %s" $before $replicas $remedy) }}
+{{- end }}
+{{- range $feature := list "auth" "tls" }}
+{{- $state := get $set.metadata.annotations (print "pharos.io/" $feature) }}
+{{- if ne (eq $state "off") (empty (get $.Values $feature).secret) }}
+{{- fail (printf "%s is %s in this release, and updated pods could not talk to the others if that changed; %s" $feature $state $remedy) }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,82 @@
+# See docs/kubernetes.md in the Pharos archive.
+
+image:
+  # Required. Build the archive's Dockerfile, and push the image to your registry.
+  repository: ""
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The broker groups. An upgrade drains a group that you remove, and copies topics and users to one that you add.
+groups: [broker-a]
+
+# Brokers in each group. With 3 or more, three name servers provide automatic failover. 1 runs one name server and one broker.
+replicas: 3
+
+# How long a terminating pod waits until its peers can do without it. After that time it stops anyway.
+stopWaitSeconds: 3600
+
+# The pods' addresses. They may register brokers and administer the cluster, so narrow the list and set auth.secret.
+podNetworks: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7"]
+
+clusterDomain: cluster.local
+
+spread:
+  # Never puts two replicas of a group, or two name servers, on one node.
+  separateNodes: true
+  # DoNotSchedule requires an even spread over zones, and needs the zone label on every node.
+  zones: ScheduleAnyway
+
+broker:
+  # The request and the limit. What the heap leaves holds network buffers and the page cache.
+  memory: 4Gi
+  heapPercent: 25
+  cpu: "1"
+  storage: 100Gi
+  storageClass: ""
+  javaOptions: ""
+  # Further keys of docs/configuration.md, such as flushDiskType: SYNC_FLUSH
+  config: {}
+  nodeSelector: {}
+  tolerations: []
+
+nameServer:
+  memory: 1Gi
+  heapPercent: 35
+  cpu: 250m
+  storage: 2Gi
+  storageClass: ""
+  javaOptions: ""
+  config: {}
+  nodeSelector: {}
+  tolerations: []
+
+auth:
+  # Turns on access control. The Secret has the keys admin-secret, server-secret and users-key.
+  secret: ""
+
+tls:
+  # Requires TLS on all ports of the servers but metrics. The Secret has the keys tls.crt, tls.key (PKCS#8) and ca.crt.
+  secret: ""
+
+grpc:
+  # LoadBalancer or NodePort gives clients outside Kubernetes one address.
+  serviceType: ClusterIP
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+console:
+  # Runs the console. The Secret has the key users, a file that 'pharos console add-user' writes.
+  usersSecret: ""
+  # Further DNS names under which browsers reach it.
+  hosts: []
+
+apply:
+  # The text of a file for 'pharos apply', which runs after each install and upgrade: --set-file apply.file=cluster.yaml
+  file: ""
+  # A Secret whose keys the file can refer to as {file: /etc/pharos/secrets/KEY}.
+  secret: ""
+
+drain:
+  # Options of 'pharos drain' for a group that is removed.
+  options: [--handover, --deadline, 30m]
