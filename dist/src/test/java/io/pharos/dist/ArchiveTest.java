@@ -77,6 +77,14 @@ class ArchiveTest {
     }
 
     @Test
+    void shipsTheHelmChartAndTheMonitoringFiles() {
+        assertThat(installation.file("helm/pharos/templates/_server.tpl")).isNotEmptyFile();
+        assertThat(installation.file("helm/pharos/scripts/start")).isNotEmptyFile();
+        assertThat(installation.file("monitoring/alerts.yml")).isNotEmptyFile();
+        assertThat(installation.file("monitoring/dashboard.json")).isNotEmptyFile();
+    }
+
+    @Test
     void incompleteInstallationNamesTheMissingJar() throws Exception {
         String jar = installation.value("lib/classpath", "").split(":", -1)[0];
         Files.delete(installation.file(jar));

@@ -1,0 +1,164 @@
+# Prometheus rules for Pharos. The job's name must contain "pharos". See docs/monitoring.md.
+groups:
+  - name: pharos
+    rules:
+      # A replica's own metrics lack the group's name, so these rules take it from the label node_id of another metric.
+      - record: pharos:masters:count
+        expr: |
+          sum by (job, namespace, cluster, node_id) (
+            pharos_replica_master * on (job, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
+          )
+      - record: pharos:healthy_replicas:count
+        expr: |
+          sum by (job, namespace, cluster, node_id) (
+            pharos_replica_healthy * on (job, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
+          )
+
+      - alert: PharosServerDown
+        expr: up{job=~".*pharos.*"} == 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not respond to scrapes."
+          runbook: docs/monitoring.md#pharosserverdown
+
+      - alert: PharosNoMaster
+        expr: pharos:masters:count == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node_id }} has no master, so sends to it fail."
+          runbook: docs/monitoring.md#pharosnomaster
+
+      - alert: PharosReplicaMissing
+        expr: pharos:healthy_replicas:count < max_over_time(pharos:healthy_replicas:count[1d])
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node_id }} has lost a replica."
+          runbook: docs/monitoring.md#pharosreplicamissing
+
+      - alert: PharosReplicaUnhealthy
+        expr: pharos_replica_healthy == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not replicate."
+          runbook: docs/monitoring.md#pharosreplicaunhealthy
+
+      - alert: PharosNoControllerLeader
+        expr: max by (job, namespace) (pharos_controller_leader) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The controllers have no leader, so no failover can happen."
+          runbook: docs/monitoring.md#pharosnocontrollerleader
+
+      - alert: PharosControllerUnhealthy
+        expr: pharos_controller_healthy == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The controller on {{ $labels.instance }} is unhealthy."
+          runbook: docs/monitoring.md#pharoscontrollerunhealthy
+
+      - alert: PharosFrequentElections
+        expr: max by (job, namespace, broker_name) (delta(pharos_controller_master_epoch[15m])) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.broker_name }} changes its master often."
+          runbook: docs/monitoring.md#pharosfrequentelections
+
+      - alert: PharosBrokerNotRegistered
+        expr: pharos_name_servers{registered="false"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is missing from a name server."
+          runbook: docs/monitoring.md#pharosbrokernotregistered
+
+      - alert: PharosStoreRejectsSends
+        expr: pharos_store_refusing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} rejects sends because its disk is full or failing."
+          runbook: docs/monitoring.md#pharosstorerejectssends
+
+      - alert: PharosDiskFilling
+        expr: pharos_disk_used_percent > 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is over 80% full."
+          runbook: docs/monitoring.md#pharosdiskfilling
+
+      - alert: PharosCorruptMessages
+        expr: pharos_damaged_messages > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has corrupt messages."
+          runbook: docs/monitoring.md#pharoscorruptmessages
+
+      - alert: PharosMemoryBudgetNearlyUsed
+        expr: sum without (table) (pharos_memory_used_bytes) / pharos_memory_budget_bytes > 0.75
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses over 75% of its memory budget."
+          runbook: docs/monitoring.md#pharosmemorybudgetnearlyused
+
+      - alert: PharosConsumerLagging
+        expr: |
+          max by (job, namespace, topic, consumer_group) (
+            rocketmq_consumer_lag_latency_milliseconds and on (job, instance) pharos_replica_master == 1
+          ) > 600000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.consumer_group }} is over 10 minutes behind in {{ $labels.topic }}."
+          runbook: docs/monitoring.md#pharosconsumerlagging
+
+      - alert: PharosStuckQueues
+        expr: pharos_stuck_queues > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has queues that no consumer pulls."
+          runbook: docs/monitoring.md#pharosstuckqueues
+
+      - alert: PharosDeadLetters
+        expr: |
+          increase(rocketmq_send_to_dlq_messages_total[10m]) > 0
+          or (rocketmq_send_to_dlq_messages_total > 0 unless rocketmq_send_to_dlq_messages_total offset 10m)
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages of {{ $labels.consumer_group }} became dead letters."
+          runbook: docs/monitoring.md#pharosdeadletters
+
+      - alert: PharosTransactionsDiscarded
+        expr: |
+          increase(pharos_discarded_transactions_total[10m]) > 0
+          or (pharos_discarded_transactions_total > 0 unless pharos_discarded_transactions_total offset 10m)
+        labels: {severity: warning}
+        annotations:
+          summary: "Transactions of {{ $labels.topic }} were discarded."
+          runbook: docs/monitoring.md#pharostransactionsdiscarded
+
+      - alert: PharosTimersLate
+        expr: rocketmq_timer_dequeue_latency_milliseconds > 10000 and on (job, instance) pharos_replica_master == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} delivers timed messages late."
+          runbook: docs/monitoring.md#pharostimerslate
+
+      - alert: PharosRequestsDenied
+        expr: rate(pharos_requests_not_allowed_total[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps denying requests."
+          runbook: docs/monitoring.md#pharosrequestsdenied

@@ -1,0 +1,50 @@
+package io.pharos.interop.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/** The alert rules and the dashboard, without a running server. */
+class AlertRulesTest {
+    private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yml");
+
+    @Test
+    void rulesPassTheirUnitTests() {
+        Programs.require("the alert rules", "promtool");
+
+        assertThat(Programs.run("promtool", "test", "rules", CASES.toString()).succeed())
+                .contains("SUCCESS");
+    }
+
+    @Test
+    void everyAlertHasATestAndARemedy() throws IOException {
+        String cases = Files.readString(CASES);
+        List<String> manual = Files.readAllLines(Path.of("../docs/monitoring.md"));
+
+        assertThat(Monitoring.rules())
+                .filteredOn(rule -> rule.at("alert").exists())
+                .isNotEmpty()
+                .allSatisfy(rule -> {
+                    String name = rule.text("alert");
+                    assertThat(cases).contains("alertname: " + name + "\n");
+                    assertThat(manual).contains("### " + name);
+                    assertThat(rule.text("annotations.runbook"))
+                            .isEqualTo("docs/monitoring.md#" + name.toLowerCase(Locale.ROOT));
+                });
+    }
+
+    /** The servers' own tests compare that page with what they export. */
+    @Test
+    void everyMetricIsDocumented() throws IOException {
+        String page = Files.readString(Path.of("../docs/metrics.md"));
+
+        assertThat(Monitoring.metrics())
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(page).as(name).containsPattern("`" + name + "[`{]"));
+    }
+}

@@ -1,0 +1,233 @@
+# Each alert is silent for 20 minutes of healthy samples, and fires after the fault that follows.
+rule_files: [../../../../../dist/src/archive/monitoring/alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="pharos",instance="a"}', values: 1x20 0x20}
+    alert_rule_test:
+      - {alertname: PharosServerDown, eval_time: 20m}
+      - alertname: PharosServerDown
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a does not respond to scrapes.
+              runbook: docs/monitoring.md#pharosserverdown
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x20 0x20}
+      - {series: 'pharos_replica_master{job="pharos",instance="b"}', values: 0x41}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="a",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="b",cluster="c",node_id="broker-a"}', values: 6x41}
+    alert_rule_test:
+      - {alertname: PharosNoMaster, eval_time: 20m}
+      - alertname: PharosNoMaster
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, cluster: c, node_id: broker-a}
+            exp_annotations:
+              summary: broker-a has no master, so sends to it fail.
+              runbook: docs/monitoring.md#pharosnomaster
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_replica_healthy{job="pharos",instance="a"}', values: 1x41}
+      - {series: 'pharos_replica_healthy{job="pharos",instance="b"}', values: 1x20 stale}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="a",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="b",cluster="c",node_id="broker-a"}', values: 6x20 stale}
+    alert_rule_test:
+      - {alertname: PharosReplicaMissing, eval_time: 20m}
+      - alertname: PharosReplicaMissing
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, cluster: c, node_id: broker-a}
+            exp_annotations:
+              summary: broker-a has lost a replica.
+              runbook: docs/monitoring.md#pharosreplicamissing
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_replica_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
+    alert_rule_test:
+      - {alertname: PharosReplicaUnhealthy, eval_time: 20m}
+      - alertname: PharosReplicaUnhealthy
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a does not replicate.
+              runbook: docs/monitoring.md#pharosreplicaunhealthy
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_controller_leader{job="pharos",instance="a"}', values: 1x20 0x20}
+      - {series: 'pharos_controller_leader{job="pharos",instance="b"}', values: 0x41}
+    alert_rule_test:
+      - {alertname: PharosNoControllerLeader, eval_time: 20m}
+      - alertname: PharosNoControllerLeader
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos}
+            exp_annotations:
+              summary: The controllers have no leader, so no failover can happen.
+              runbook: docs/monitoring.md#pharosnocontrollerleader
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_controller_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
+    alert_rule_test:
+      - {alertname: PharosControllerUnhealthy, eval_time: 20m}
+      - alertname: PharosControllerUnhealthy
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: The controller on a is unhealthy.
+              runbook: docs/monitoring.md#pharoscontrollerunhealthy
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_controller_master_epoch{job="pharos",instance="a",broker_name="broker-a"}', values: 1x20 3+2x20}
+    alert_rule_test:
+      - {alertname: PharosFrequentElections, eval_time: 20m}
+      - alertname: PharosFrequentElections
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, broker_name: broker-a}
+            exp_annotations:
+              summary: broker-a changes its master often.
+              runbook: docs/monitoring.md#pharosfrequentelections
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_name_servers{job="pharos",instance="a",registered="false"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosBrokerNotRegistered, eval_time: 20m}
+      - alertname: PharosBrokerNotRegistered
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a, registered: "false"}
+            exp_annotations:
+              summary: a is missing from a name server.
+              runbook: docs/monitoring.md#pharosbrokernotregistered
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_store_refusing{job="pharos",instance="a"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosStoreRejectsSends, eval_time: 20m}
+      - alertname: PharosStoreRejectsSends
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a}
+            exp_annotations:
+              summary: a rejects sends because its disk is full or failing.
+              runbook: docs/monitoring.md#pharosstorerejectssends
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_disk_used_percent{job="pharos",instance="a"}', values: 80x20 81x20}
+    alert_rule_test:
+      - {alertname: PharosDiskFilling, eval_time: 20m}
+      - alertname: PharosDiskFilling
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: The disk of a is over 80% full.
+              runbook: docs/monitoring.md#pharosdiskfilling
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_damaged_messages{job="pharos",instance="a"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosCorruptMessages, eval_time: 20m}
+      - alertname: PharosCorruptMessages
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a}
+            exp_annotations:
+              summary: a has corrupt messages.
+              runbook: docs/monitoring.md#pharoscorruptmessages
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_memory_used_bytes{job="pharos",instance="a",table="topics"}', values: 40x41}
+      - {series: 'pharos_memory_used_bytes{job="pharos",instance="a",table="groups"}', values: 35x20 36x20}
+      - {series: 'pharos_memory_budget_bytes{job="pharos",instance="a"}', values: 100x41}
+    alert_rule_test:
+      - {alertname: PharosMemoryBudgetNearlyUsed, eval_time: 20m}
+      - alertname: PharosMemoryBudgetNearlyUsed
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a uses over 75% of its memory budget.
+              runbook: docs/monitoring.md#pharosmemorybudgetnearlyused
+  - interval: 1m
+    input_series:
+      - {series: 'rocketmq_consumer_lag_latency_milliseconds{job="pharos",instance="a",topic="orders",consumer_group="billing"}', values: 1000x20 700000x20}
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x41}
+      - {series: 'rocketmq_consumer_lag_latency_milliseconds{job="pharos",instance="b",topic="orders",consumer_group="billing"}', values: 700000x41}
+      - {series: 'pharos_replica_master{job="pharos",instance="b"}', values: 0x41}
+    alert_rule_test:
+      - {alertname: PharosConsumerLagging, eval_time: 20m}
+      - alertname: PharosConsumerLagging
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, topic: orders, consumer_group: billing}
+            exp_annotations:
+              summary: billing is over 10 minutes behind in orders.
+              runbook: docs/monitoring.md#pharosconsumerlagging
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_stuck_queues{job="pharos",instance="a"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosStuckQueues, eval_time: 20m}
+      - alertname: PharosStuckQueues
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a has queues that no consumer pulls.
+              runbook: docs/monitoring.md#pharosstuckqueues
+  - interval: 1m
+    input_series:
+      - {series: 'rocketmq_send_to_dlq_messages_total{job="pharos",instance="a",topic="orders",consumer_group="billing"}', values: _x21 1x20}
+    alert_rule_test:
+      - {alertname: PharosDeadLetters, eval_time: 20m}
+      - alertname: PharosDeadLetters
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a, topic: orders, consumer_group: billing}
+            exp_annotations:
+              summary: Messages of billing became dead letters.
+              runbook: docs/monitoring.md#pharosdeadletters
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_discarded_transactions_total{job="pharos",instance="a",topic="orders"}', values: 3x20 4x20}
+    alert_rule_test:
+      - {alertname: PharosTransactionsDiscarded, eval_time: 20m}
+      - alertname: PharosTransactionsDiscarded
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a, topic: orders}
+            exp_annotations:
+              summary: Transactions of orders were discarded.
+              runbook: docs/monitoring.md#pharostransactionsdiscarded
+  - interval: 1m
+    input_series:
+      - {series: 'rocketmq_timer_dequeue_latency_milliseconds{job="pharos",instance="a"}', values: 0x20 20000x20}
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x41}
+    alert_rule_test:
+      - {alertname: PharosTimersLate, eval_time: 20m}
+      - alertname: PharosTimersLate
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a delivers timed messages late.
+              runbook: docs/monitoring.md#pharostimerslate
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_requests_not_allowed_total{job="pharos",instance="a"}', values: 0x20 1+1x20}
+    alert_rule_test:
+      - {alertname: PharosRequestsDenied, eval_time: 20m}
+      - alertname: PharosRequestsDenied
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a keeps denying requests.
+              runbook: docs/monitoring.md#pharosrequestsdenied
