@@ -1,0 +1,306 @@
+package io.pharos.interop.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pharos.interop.peer.GrpcClient;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.PopPeers;
+import io.pharos.interop.peer.Subnet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the chart's commands, configuration, probes and hooks as processes in network namespaces. */
+@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Timeout(1_800)
+class ChartPodsTest {
+    private static final Logger LOG = LoggerFactory.getLogger(ChartPodsTest.class);
+    private static final String LAUNCHER = "/opt/pharos/current/bin/pharos";
+    private static final String PHAROS = "/etc/pharos/scripts/pharos";
+    private static final String SHOP_SECRET = "secret-of-the-shop";
+
+    /** A loaded machine must not cause a failover of its own. */
+    private static final String VALUES = """
+            nameServer: {memory: 512Mi, javaOptions: "-XX:TieredStopAtLevel=1"}
+            broker:
+              memory: 800Mi
+              javaOptions: "-XX:TieredStopAtLevel=1"
+              config:
+                mappedFileSizeCommitLog: 16777216
+                maxHashSlotNum: 1000
+                controllerHeartBeatTimeoutMills: 20000
+                haMaxTimeSlaveNotCatchup: 10000
+                leaveRelaySeconds: 5
+                permissionGraceSeconds: 5
+            apply:
+              secret: apps
+              file: |
+                topics: {orders: {queues: 2}, outside: {queues: 2}}
+                users:
+                  shop:
+                    secret: {file: /etc/pharos/secrets/shop}
+                    rights: [{allow: Pub, resource: "Topic:outside"}]
+            """;
+
+    private static final String SECRETS = """
+            set -e
+            cd "$0"
+            mkdir auth tls console apps
+            for key in admin-secret server-secret users-key; do openssl rand -base64 32 >auth/$key; done
+            printf %s "$1" >apps/shop
+            new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
+            $new -subj /CN=ca -keyout ca.key -out tls/ca.crt
+            $new -subj /CN=pharos -CA tls/ca.crt -CAkey ca.key -keyout tls/tls.key -out tls/tls.crt -addext \\
+              'subjectAltName=DNS:*.pharos-nameserver.mq.svc.cluster.local'
+            """;
+
+    private static final String PRODUCER = """
+            set -o pipefail
+            while [ ! -e /tmp/stop ]; do echo $((++n)); sleep 0.2; done | tee /tmp/sent | $0 produce orders --unordered --timeout 30s
+            """;
+
+    private final Lab lab = new Lab(ChartPodsTest.class);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<String> options = new ArrayList<>();
+    private Optional<Subnet> subnet = Optional.empty();
+    private Kubelet kubelet;
+    private Helm helm;
+
+    @BeforeEach
+    void prepare(TestInfo test) throws IOException {
+        Programs.require("the Helm chart's pods", "helm", "openssl", "unshare", "ip");
+        subnet = Subnet.create(26);
+        assumeTrue(subnet.isPresent());
+        Path directory = Programs.directory(test.getTestMethod().orElseThrow().getName());
+        helm = new Helm(directory);
+        kubelet = new Kubelet(subnet.get(), directory);
+        kubelet.buildImage();
+        Programs.run("bash", "-c", SECRETS, kubelet.secret("").toString(), SHOP_SECRET)
+                .succeed();
+        options.addAll(
+                List.of(Helm.SECURED, "--values=" + Files.writeString(directory.resolve("values.yaml"), VALUES)));
+    }
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        lab.close();
+        subnet.ifPresent(unused -> kubelet.close());
+    }
+
+    @Test
+    void securedNodeKeepsItsMessagesThroughAnUpgrade() throws Exception {
+        List<Node> first = render("--set=replicas=1");
+        deploy(first);
+        assertThat(kubelet.runJob(first, "pharos-configure").succeed()).contains("+ topic orders", "+ user shop");
+        Pod before = kubelet.pod("pharos-broker-a-0");
+        before.exec(PHAROS, "produce", "orders", "hello", "--timeout=30s").succeed();
+        assertThat(Files.readString(Path.of("/proc/" + before.process().pid() + "/cmdline")))
+                .contains("-Xmx200m");
+        assertThat(before.exec("touch", "/etc/file").fail()).contains("Read-only file system");
+        assertThat(before.exec("id", "-u").succeed()).isEqualTo("10001\n");
+        assertThat(before.exec(LAUNCHER, "kv", "put", "space", "key", "value", "--tls-insecure", "--timeout=30s")
+                        .fail())
+                .contains("sign");
+        assertConsoleServes(first, before);
+
+        List<Node> next = render("--set=replicas=1,image.tag=2");
+        kubelet.runJob(next, "pharos-scale-in").succeed();
+        deploy(next);
+
+        Pod after = kubelet.pod("pharos-broker-a-0");
+        assertThat(after.address).isNotEqualTo(before.address);
+        assertThat(after.exec(PHAROS, "consume", "orders", "--count=1", "--idle=1m", "--timeout=30s")
+                        .succeed())
+                .contains("hello");
+    }
+
+    @Test
+    void plaintextClusterIsUpgradedAndScaledUnderLoad() throws Exception {
+        options.add("--set=tls.secret=");
+        upgradeAndScale();
+    }
+
+    @Test
+    void tlsClusterIsUpgradedAndScaledUnderLoad() throws Exception {
+        upgradeAndScale();
+    }
+
+    private void upgradeAndScale() throws Exception {
+        List<Node> first = render();
+        deploy(first);
+        kubelet.runJob(first, "pharos-configure").succeed();
+        List<Pod> servers = kubelet.pods(Map.of());
+        Pod client = kubelet.create(
+                "client", Helm.find(first, "Job", "pharos-scale-in").at("spec.template"));
+        var unused =
+                client.spawn(List.of(PHAROS, "consume", "orders", "--group=billing", "--timeout=30s"), "received.log");
+        Process producer = client.spawn(List.of("bash", "-c", PRODUCER, PHAROS), "producer.log");
+        Kubelet.until("the load", () -> client.log("received.log").lines().count() > 20);
+
+        List<String> outside = upgradeUnderGrpcLoad(render("--set=image.tag=2"));
+        assertThat(servers).hasSize(6).noneMatch(pod -> pod.process().isAlive());
+        assertDelivered(client, client.log("tmp/sent").lines().toList(), producer);
+        assertThat(client.exec(PHAROS, "consume", "outside", "--group=outside", "--idle=10s", "--timeout=30s")
+                        .succeed()
+                        .lines())
+                .containsAll(outside);
+        LOG.info("upgrade verified grpcSends=[{}]", outside.size());
+
+        addGroup();
+        List<Node> last = render("--set=image.tag=2");
+        assertThat(kubelet.runJob(last, "pharos-scale-in").succeed()).contains("broker-b is safe to stop.");
+        deploy(last);
+        inParallel(kubelet.pods(Map.of("pharos.io/group", "broker-b")), kubelet::delete);
+        assertStopHookWaitsForAMissingReplica(Helm.find(last, "StatefulSet", "pharos-broker-a"));
+
+        client.exec("touch", "/tmp/stop").succeed();
+        assertThat(Kubelet.exitCode(producer))
+                .as("%s", client.log("producer.log"))
+                .isZero();
+        assertDelivered(client, client.log("tmp/sent").lines().toList(), producer);
+
+        kubelet.store(List.of());
+        inParallel(
+                kubelet.pods(Map.of()).stream()
+                        .filter(pod -> !pod.equals(client))
+                        .toList(),
+                kubelet::delete);
+    }
+
+    private static void assertDelivered(Pod client, List<String> sent, Process producer) throws IOException {
+        assertThat(producer.isAlive() || producer.exitValue() == 0)
+                .as("%s", client.log("producer.log"))
+                .isTrue();
+        Kubelet.until(
+                "all deliveries",
+                () -> client.log("received.log").lines().toList().containsAll(sent));
+    }
+
+    /** Returns the bodies that Apache's gRPC client has sent through the Service. No send may fail. */
+    private List<String> upgradeUnderGrpcLoad(List<Node> release) throws Exception {
+        try (LoadBalancer balancer = new LoadBalancer(kubelet, Helm.find(release, "Service", "pharos-grpc"))) {
+            String address = balancer.start();
+            GrpcClient grpc = await().atMost(Kubelet.TIMEOUT)
+                    .ignoreExceptions()
+                    .until(
+                            () -> {
+                                GrpcClient started = new PopPeers(lab)
+                                        .java(address, "-Daccess.key=shop", "-Dsecret.key=" + SHOP_SECRET);
+                                started.send("outside", "0", "tag");
+                                return started;
+                            },
+                            started -> true);
+            AtomicBoolean done = new AtomicBoolean();
+            Future<List<String>> sent = threads.submit(() -> sendUntil(done, grpc));
+            assertThat(kubelet.runJob(release, "pharos-scale-in").succeed()).isEmpty();
+            deploy(release);
+            done.set(true);
+            return sent.get();
+        }
+    }
+
+    /** Without an API server, Helm cannot see which group is new, so the test fills that in. */
+    private void addGroup() throws Exception {
+        List<Node> release = Node.parse(template("--set=image.tag=2,groups={broker-a,broker-b}")
+                .replace("ADDED_GROUPS, value: \"\"", "ADDED_GROUPS, value: broker-b")
+                .replace("SOURCE_GROUP, value: \"\"", "SOURCE_GROUP, value: broker-a"));
+        deploy(release);
+        assertThat(kubelet.runJob(release, "pharos-configure").succeed()).contains("broker-b", "No changes.");
+    }
+
+    private static List<String> sendUntil(AtomicBoolean done, GrpcClient grpc) throws InterruptedException {
+        List<String> sent = new ArrayList<>();
+        while (!done.get()) {
+            String body = Integer.toString(sent.size() + 1);
+            grpc.send("outside", body, "tag");
+            sent.add(body);
+            Thread.sleep(200);
+        }
+        return sent;
+    }
+
+    private void assertConsoleServes(List<Node> release, Pod client) throws Exception {
+        String addUser =
+                "echo a-long-password | " + LAUNCHER + " console add-user alice --role operator --users /tmp/users";
+        client.exec("bash", "-c", addUser).succeed();
+        Files.writeString(kubelet.secret("console").resolve("users"), client.log("tmp/users"));
+        Pod console = kubelet.create(
+                "console", Helm.find(release, "Deployment", "pharos-console").at("spec.template"));
+        console.start();
+        kubelet.awaitReady(console);
+        kubelet.delete(console);
+    }
+
+    private void assertStopHookWaitsForAMissingReplica(Node set) throws Exception {
+        Pod lost = kubelet.pod("pharos-broker-a-0");
+        Pod evicted = kubelet.pod("pharos-broker-a-2");
+        lost.kill();
+        kubelet.delete(lost);
+        Future<?> eviction = threads.submit(() -> {
+            kubelet.delete(evicted);
+            return null;
+        });
+        Kubelet.until("the refusal", () -> evicted.log("run/stop-reason").contains("needs 2 replicas in sync"));
+        assertThat(evicted.process().isAlive()).isTrue();
+
+        kubelet.create(lost.name, set.at("spec.template")).start();
+        eviction.get();
+        kubelet.rollOut(set);
+    }
+
+    private List<Node> render(String... further) {
+        return Node.parse(template(further));
+    }
+
+    private String template(String... further) {
+        return helm.release(
+                        "template",
+                        Stream.concat(options.stream(), Stream.of(further)).toArray(String[]::new))
+                .succeed();
+    }
+
+    /** Kubernetes rolls out all StatefulSets at the same time. */
+    private void deploy(List<Node> release) throws Exception {
+        kubelet.store(release);
+        inParallel(Helm.all(release, "StatefulSet"), kubelet::rollOut);
+    }
+
+    private interface Action<T> {
+        void run(T item) throws Exception;
+    }
+
+    private <T> void inParallel(List<T> items, Action<T> action) throws Exception {
+        CompletionService<T> results = new ExecutorCompletionService<>(threads);
+        for (T item : items) {
+            var unused = results.submit(() -> {
+                action.run(item);
+                return item;
+            });
+        }
+        for (int i = 0; i < items.size(); i++) {
+            results.take().get();
+        }
+    }
+}
