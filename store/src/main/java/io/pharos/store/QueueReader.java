@@ -283,18 +283,35 @@ final class QueueReader {
         return withRecord(
                 physical,
                 record -> {
-                    if (record.bodyIsIntact()) {
-                        return Optional.of(record.copy());
-                    }
                     try {
-                        return corrupt.report(physical) || !record.bodyIsIntact()
-                                ? Optional.empty()
-                                : Optional.of(record.copy());
+                        boolean isIntact =
+                                record.bodyIsIntact() || (!corrupt.report(physical) && record.bodyIsIntact());
+                        return isIntact && !isCrafted(record) ? Optional.of(record.copy()) : Optional.empty();
                     } catch (IOException failure) {
                         throw new UncheckedIOException(failure);
                     }
                 },
                 Optional.empty());
+    }
+
+    /**
+     * Whether a body only looks like a record, with a topic or properties that extend over the records after it. No checksum
+     * covers those parts, but they then have the NUL bytes of a header. Apache RocketMQ accepts NUL in properties, so the consume
+     * queue decides.
+     */
+    private boolean isCrafted(MessageRecord record) throws IOException {
+        String topic = record.topic();
+        if (topic.indexOf('\0') < 0 && record.properties().indexOf('\0') < 0) {
+            return false;
+        }
+        ConsumeQueue queue = queues.find(topic, record.queueId());
+        long offset = record.queueOffset();
+        if (queue == null || offset < queue.first() || offset >= queue.next()) {
+            return true;
+        }
+        Entries one = new Entries(1);
+        queue.read(offset, offset + 1, one);
+        return one.count() == 0 || one.isHole(0) || one.physical(0) != record.physicalOffset();
     }
 
     private <T> T look(long physical, Function<MessageRecord, T> look, T otherwise) throws IOException {
