@@ -44,12 +44,11 @@ final class Needs {
     List<Need> of(List<Resource> resources, Set<AclAction> actions, Set<AclAction> topicActions) {
         List<Need> needs = new ArrayList<>(resources.size());
         for (Resource resource : resources) {
-            needs.add(
-                    switch (resource.kind()) {
-                        case CLUSTER -> new Need(cluster, actions);
-                        case GROUP -> new Need(named(AclResource.Type.GROUP, resource.name()), actions);
-                        case TOPIC -> ofTopic(resource.name(), topicActions, resources);
-                    });
+            switch (resource.kind()) {
+                case CLUSTER -> needs.add(new Need(cluster, actions));
+                case GROUP -> needs.add(new Need(named(AclResource.Type.GROUP, resource.name()), actions));
+                case TOPIC -> addTopic(needs, resource.name(), topicActions, resources);
+            }
         }
         return needs;
     }
@@ -67,12 +66,23 @@ final class Needs {
         return HOLDING_TOPICS.contains(topic) || topic.startsWith("rmq_sys_");
     }
 
-    private Need ofTopic(String topic, Set<AclAction> actions, List<Resource> all) {
-        if (topic.startsWith(Names.RETRY)) {
-            return new Need(
-                    AclResource.of(AclResource.Type.GROUP, owner(topic.substring(Names.RETRY.length()), all)),
-                    actions.size() == 1 && actions.contains(AclAction.PUB) ? SUBSCRIBE : actions);
+    private void addTopic(List<Need> needs, String topic, Set<AclAction> actions, List<Resource> all) {
+        if (!topic.startsWith(Names.RETRY)) {
+            needs.add(ofTopic(topic, actions));
+            return;
         }
+        String suffix = topic.substring(Names.RETRY.length());
+        String group = owner(suffix, all);
+        Set<AclAction> needed = actions.size() == 1 && actions.contains(AclAction.PUB) ? SUBSCRIBE : actions;
+        needs.add(new Need(AclResource.of(AclResource.Type.GROUP, group), needed));
+        // GROUP_TOPIC is ambiguous: a_b_c can be the group a_b's, so the group a also needs the topic b_c.
+        if (suffix.startsWith(group + "_")) {
+            needs.add(
+                    ofTopic(Resource.topic(suffix.substring(group.length() + 1)).name(), needed));
+        }
+    }
+
+    private static Need ofTopic(String topic, Set<AclAction> actions) {
         boolean readsAll =
                 actions.contains(AclAction.SUB) && !actions.contains(AclAction.PUB) && holdsOtherTopics(topic);
         return new Need(named(AclResource.Type.TOPIC, readsAll ? Resource.ALL : topic), actions);
