@@ -493,8 +493,12 @@ public final class Clients {
 
     /** The newest connection of a client, whether it consumes or produces; null when it has none. */
     public @Nullable Connection connectionOf(String clientId) {
-        Session session = namesakes.newest(clientId);
-        return session == null ? null : session.connection;
+        return connectionsOf(clientId).stream().reduce((older, newer) -> newer).orElse(null);
+    }
+
+    /** All connections that use a client id, oldest first. Not part of the public API. */
+    public List<Connection> connectionsOf(String clientId) {
+        return namesakes.connections(clientId);
     }
 
     /** All groups with members, by name. */
@@ -557,10 +561,7 @@ public final class Clients {
         return namesakes.count();
     }
 
-    /**
-     * A client may not consume: it gets nothing over its connection, unless somebody else consumes over that. What it
-     * produces goes on, and its heartbeat counts for that.
-     */
+    /** Refuses consuming on a client's connection, unless another client consumes over it. Its producers and heartbeat still work. */
     void refuse(Connection connection, String why) {
         synchronized (lock) {
             List<Session> here = sessions.on(connection.id());

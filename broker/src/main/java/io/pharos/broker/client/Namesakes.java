@@ -120,10 +120,11 @@ final class Namesakes {
         return null;
     }
 
-    /** The one that came last with that id; null for none. */
-    synchronized @Nullable Session newest(String clientId) {
-        List<Session> same = sessions.getOrDefault(clientId, List.of());
-        return same.isEmpty() ? null : same.get(same.size() - 1);
+    /** The connections with that id, oldest first. */
+    synchronized List<Connection> connections(String clientId) {
+        return sessions.getOrDefault(clientId, List.of()).stream()
+                .map(session -> session.connection)
+                .toList();
     }
 
     /**

@@ -247,4 +247,16 @@ public final class AccessControl implements AccessGuard {
         Grant heartbeat = grants.ofClient(client);
         return (heartbeat == null ? recheck(client, null, null, needed) : heartbeat.denialOf(needed)) == null;
     }
+
+    @Override
+    public boolean haveOneUser(List<Connection> clients) {
+        return isReportOnly()
+                || clients.stream()
+                                .map(grants::ofClient)
+                                .filter(Objects::nonNull)
+                                .map(Grant::user)
+                                .distinct()
+                                .count()
+                        <= 1;
+    }
 }

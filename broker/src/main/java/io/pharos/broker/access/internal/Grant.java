@@ -33,6 +33,11 @@ final class Grant {
         return connection;
     }
 
+    /** Empty if the request was served without a valid signature. */
+    String user() {
+        return secret == null ? "" : secret.accessKey();
+    }
+
     /** Null while the grant holds. It is evaluated again only after a change. */
     @Nullable
     Denial denial() {

@@ -21,6 +21,11 @@ public interface AccessGuard {
         public boolean allows(Connection client, Action action, Resource resource) {
             return true;
         }
+
+        @Override
+        public boolean haveOneUser(List<Connection> clients) {
+            return true;
+        }
     };
 
     /** Throws {@link io.pharos.protocol.frame.RequestFailed} unless the sender of a request has a right. */
@@ -31,4 +36,7 @@ public interface AccessGuard {
 
     /** Whether the user that has sent a connection's last heartbeat has a right. */
     boolean allows(Connection client, Action action, Resource resource);
+
+    /** Whether the same user has sent the last heartbeat of each connection. True while nothing is enforced. */
+    boolean haveOneUser(List<Connection> clients);
 }

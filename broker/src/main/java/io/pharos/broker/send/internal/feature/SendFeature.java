@@ -13,6 +13,7 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
+import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.send.HostShares;
@@ -30,11 +31,17 @@ import io.pharos.broker.topic.Topics;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.MessageStore;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Sends, replies, and the messages that consumers send back. */
 public final class SendFeature implements Feature {
@@ -42,6 +49,7 @@ public final class SendFeature implements Feature {
     private static final int MAX_TOPICS_PER_HOST = 25_000;
 
     private final Clients clients;
+    private final AccessGuard guard;
     private final LogLimiter noise;
     private final Clock clock;
     private final Retrying retrying;
@@ -56,6 +64,7 @@ public final class SendFeature implements Feature {
             TimersFeature timers,
             Statistics statistics) {
         LiveConfig config = context.config();
+        guard = context.guard();
         noise = context.noise();
         clock = context.clock();
         this.clients = clients.registry();
@@ -90,8 +99,20 @@ public final class SendFeature implements Feature {
                         .onRecord(SendBack::physicalOffset)
                         .relayed());
         new SendHandlers(sending, retrying).enter(table, broker.pool(Pool.CREATING), broker.pool(Pool.LOOKUPS), noise);
-        new ReplyHandlers(sending, clients::connectionOf, clock).enter(table, broker.pool(Pool.CREATING));
+        new ReplyHandlers(sending, this::requester, clock).enter(table, broker.pool(Pool.CREATING));
         broker.onConfigure(next -> sending.configure(settings(next)));
+    }
+
+    /** A client chooses its id freely, so another user must not get a reply by using the requester's. */
+    private @Nullable Connection requester(String clientId) {
+        List<Connection> connections = clients.connectionsOf(clientId);
+        if (!guard.haveOneUser(connections)) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "reply not delivered: several users are connected with the client id [" + Quoted.bounded(clientId)
+                            + "]; give the requester an instanceName of its own");
+        }
+        return connections.isEmpty() ? null : connections.get(connections.size() - 1);
     }
 
     private static RequestDescriptor<SendMessage> describe(RequestSpec<SendMessage> spec) {
