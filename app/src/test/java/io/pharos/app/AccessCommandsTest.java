@@ -97,14 +97,15 @@ class AccessCommandsTest {
                         .start()
                         .waitFor())
                 .isZero();
-        cluster.restartNameServer(0, steps.get(1).lines().toList());
         for (String broker : brokers) {
             cluster.stopBroker(broker);
             cluster.startBroker(
                     broker, (steps.get(1) + "\n" + steps.get(2)).lines().toArray(String[]::new));
             cluster.ok("produce orders unsigned");
         }
+        cluster.restartNameServer(0, steps.get(1).lines().toList());
         privateFile("admin.json", steps.get(3));
+        await().untilAsserted(() -> assertThat(admin("user list")).contains("a,b"));
         assertThat(run(steps.get(4))).doesNotContain("Secret");
         cluster.ok("produce orders signed" + as("shop"));
         assertThat(run(steps.get(5))).contains("- 127.0.0.1 Pub Topic:orders").doesNotContain("shop");
