@@ -29,6 +29,7 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.store.internal.replica.RepairableLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,12 +82,21 @@ class TeamIsolationTest {
                 .flip();
     }
 
+    /** Returns the body's offset. The broker's own records can get in between, so it tries until the prediction holds. */
+    private static long sendRecordStart(int checksum) throws Exception {
+        while (true) {
+            long inBody = Long.parseLong(rig.info(broker).get("commitLogMaxOffset")) + BODY_AT;
+            ByteBuffer body = recordStart(inBody, "app").putInt(RecordFormat.CRC_AT, checksum);
+            if (offsetOf(rig.ok(broker, "app", send("app", "").as(SendMessage.Form.SHORT, "", body))) + BODY_AT
+                    == inBody) {
+                return inBody;
+            }
+        }
+    }
+
     @Test
     void bodyThatLooksLikeARecordDoesNotRevealTheRecordsAfterIt() throws Exception {
-        // The first user and the topics are stored by now, so nothing else appends.
-        long inBody = Long.parseLong(rig.info(broker).get("commitLogMaxOffset")) + BODY_AT;
-        SendMessage crafted = send("app", "").as(SendMessage.Form.SHORT, "", recordStart(inBody, "app"));
-        assertThat(offsetOf(rig.ok(broker, "app", crafted))).isEqualTo(inBody - BODY_AT);
+        long inBody = sendRecordStart(0);
         rig.ok(broker, "app_two", send("app_two", CONTENT.repeat(100)));
 
         for (Request request :
@@ -95,6 +105,17 @@ class TeamIsolationTest {
                     .doesNotContain(CONTENT)
                     .startsWith("can not find message");
         }
+    }
+
+    @Test
+    void bodyThatLooksLikeACorruptRecordStartsNoRepair() throws Exception {
+        long inBody = sendRecordStart(1);
+
+        assertThat(text(rig.ask(broker, "app", new ViewMessageById("app", inBody))))
+                .startsWith("can not find message");
+        var log = (RepairableLog)
+                broker.features().feature(StorageFeature.class).store().log();
+        assertThat(log.corruptRecord()).isEqualTo(-1);
     }
 
     @Test

@@ -284,9 +284,13 @@ final class QueueReader {
                 physical,
                 record -> {
                     try {
-                        boolean isIntact =
-                                record.bodyIsIntact() || (!corrupt.report(physical) && record.bodyIsIntact());
-                        return isIntact && !isCrafted(record) ? Optional.of(record.copy()) : Optional.empty();
+                        boolean isIntact = record.bodyIsIntact();
+                        if ((!isIntact || hasNul(record)) && !isQueued(record)) {
+                            return Optional.empty();
+                        }
+                        return isIntact || (!corrupt.report(physical) && record.bodyIsIntact())
+                                ? Optional.of(record.copy())
+                                : Optional.empty();
                     } catch (IOException failure) {
                         throw new UncheckedIOException(failure);
                     }
@@ -295,23 +299,23 @@ final class QueueReader {
     }
 
     /**
-     * Whether a body only looks like a record, with a topic or properties that extend over the records after it. No checksum
-     * covers those parts, but they then have the NUL bytes of a header. Apache RocketMQ accepts NUL in properties, so the consume
-     * queue decides.
+     * A crafted body can look like a record whose topic or properties extend over the records after it. No checksum covers those
+     * parts, but they then have the NUL bytes of a header. Apache RocketMQ accepts NUL in properties, so this alone proves nothing.
      */
-    private boolean isCrafted(MessageRecord record) throws IOException {
-        String topic = record.topic();
-        if (topic.indexOf('\0') < 0 && record.properties().indexOf('\0') < 0) {
-            return false;
-        }
-        ConsumeQueue queue = queues.find(topic, record.queueId());
+    private static boolean hasNul(MessageRecord record) {
+        return record.topic().indexOf('\0') >= 0 || record.properties().indexOf('\0') >= 0;
+    }
+
+    /** Whether a consume queue points to a record, which is then not a part of another one's body. */
+    private boolean isQueued(MessageRecord record) throws IOException {
+        ConsumeQueue queue = queues.find(record.topic(), record.queueId());
         long offset = record.queueOffset();
         if (queue == null || offset < queue.first() || offset >= queue.next()) {
-            return true;
+            return false;
         }
         Entries one = new Entries(1);
         queue.read(offset, offset + 1, one);
-        return one.count() == 0 || one.isHole(0) || one.physical(0) != record.physicalOffset();
+        return one.count() > 0 && !one.isHole(0) && one.physical(0) == record.physicalOffset();
     }
 
     private <T> T look(long physical, Function<MessageRecord, T> look, T otherwise) throws IOException {
