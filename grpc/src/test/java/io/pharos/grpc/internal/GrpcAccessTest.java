@@ -46,6 +46,10 @@ import io.pharos.protocol.internal.access.DeleteAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.route.TopicConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -309,5 +313,30 @@ class GrpcAccessTest {
 
         assertStatus(commit(owner, stream.next()), Code.OK, "");
         assertThat(spying.responses).isEmpty();
+    }
+
+    @Test
+    void usersQuotaAppliesThroughAnotherGroup() throws Exception {
+        GrpcRig front = broker("front");
+        addUser("owner", OWNER);
+        addUser("peer", OWNER);
+        Channel owner = connect(front, "owner");
+        await().untilAsserted(() -> assertStatus(send(owner, message("first")), Code.OK, ""));
+        var request = receiveRequest(60_000, 0);
+        request.getMessageQueueBuilder().getBrokerBuilder().setName("b");
+        asRoot(
+                rig,
+                new SetQuota(new Quota(QuotaSubject.user("owner"), Map.of(Limit.BYTES_IN, 1L, Limit.BYTES_OUT, 1L))));
+
+        assertStatus(send(owner, message("x".repeat(1_000))), Code.OK, "");
+        assertStatus(send(owner, message("rejected")), Code.TOO_MANY_REQUESTS, "bytesIn=1");
+        GrpcRig.Received received = receive(owner, request);
+        assertThat(received.bodies()).as("%s", received.status()).isNotEmpty();
+
+        Channel peer = connect(front, "peer");
+        assertStatus(send(peer, message("not limited")), Code.OK, "");
+        assertThat(receive(owner, request).bodies()).isEmpty();
+        assertThat(receive(peer, request).bodies()).contains("not limited").doesNotContain("rejected");
+        assertStatus(GrpcRig.ack(owner, received.handle()).getStatus(), Code.OK, "");
     }
 }
