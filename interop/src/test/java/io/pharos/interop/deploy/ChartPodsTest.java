@@ -80,7 +80,6 @@ class ChartPodsTest {
             while [ ! -e /tmp/stop ]; do echo $((++n)); sleep 0.2; done | tee /tmp/sent | $0 produce orders --unordered --timeout 30s
             """;
 
-    private final Lab lab = new Lab(ChartPodsTest.class);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<String> options = new ArrayList<>();
     private Optional<Subnet> subnet = Optional.empty();
@@ -105,7 +104,6 @@ class ChartPodsTest {
     @AfterEach
     void stop() {
         threads.shutdownNow();
-        lab.close();
         subnet.ifPresent(unused -> kubelet.close());
     }
 
@@ -200,7 +198,8 @@ class ChartPodsTest {
 
     /** Returns the bodies that Apache's gRPC client has sent through the Service. No send may fail. */
     private List<String> upgradeUnderGrpcLoad(List<Node> release) throws Exception {
-        try (LoadBalancer balancer = new LoadBalancer(kubelet, Helm.find(release, "Service", "pharos-grpc"))) {
+        try (Lab lab = new Lab(ChartPodsTest.class);
+                LoadBalancer balancer = new LoadBalancer(kubelet, Helm.find(release, "Service", "pharos-grpc"))) {
             String address = balancer.start();
             GrpcClient grpc = await().atMost(Kubelet.TIMEOUT)
                     .ignoreExceptions()
