@@ -80,13 +80,13 @@ class RequestLatenciesTest {
 
     @Test
     void aCodeThatHasNoRoomIsRefused() {
-        RequestSpec<Request> far = new RequestSpec<>(2_000, "FAR", command -> {
+        RequestSpec<Request> far = new RequestSpec<>(20_000, "FAR", command -> {
             throw new IllegalStateException();
         });
 
         assertThatThrownBy(() -> new RequestLatencies(Labels.of("node_type", "nameserver"), List.of(far)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("2000");
+                .hasMessageContaining("20000");
     }
 
     private List<String> shown() {
