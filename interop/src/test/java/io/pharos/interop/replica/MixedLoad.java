@@ -73,6 +73,8 @@ final class MixedLoad implements AutoCloseable {
         orderedKeys.putAll(Map.of("apache-ordered", APACHE_KEYS, "grpc-ordered", 1));
         Receiver receiver = lab.receiver(Release.V5_5_0, nameServers);
         Sender sender = lab.sender(Release.V5_5_0, nameServers, "apache", 30_000);
+        awaitRoute(sender, "apache");
+        awaitRoute(sender, "apache-ordered");
         GrpcClient grpc = Inspector.eventually("a gRPC send")
                 .until(
                         () -> {
@@ -93,7 +95,7 @@ final class MixedLoad implements AutoCloseable {
                 number -> order(grpc, () -> grpc.sendFifo("grpc-ordered", Long.toString(number), "key")));
         collect = () -> {
             sender.sent().stream()
-                    .filter(sent -> !sent.ok())
+                    .filter(sent -> !sent.ok() && !sent.body().equals("0"))
                     .map(Object::toString)
                     .filter(text -> !failures.contains(text))
                     .forEach(failures::add);
@@ -103,6 +105,14 @@ final class MixedLoad implements AutoCloseable {
                     () -> grpc.pushed("grpc")
                             .forEach(text -> deliveries.receive("grpc " + text.substring(0, text.indexOf('|')))));
         };
+    }
+
+    /** Sends message 0 until it is stored. Apache's first lookup fails if it picks a name server that has not started yet. */
+    private static void awaitRoute(Sender sender, String topic) {
+        Inspector.eventually("a route for " + topic).until(() -> {
+            sender.send("ordered", topic, 0, 1);
+            return sender.sent().stream().anyMatch(sent -> sent.ok() && sent.topic().equals(topic));
+        });
     }
 
     /** A client's process takes one order at a time. */
