@@ -54,7 +54,7 @@ class BrokerReplacementTest {
                         new Scenario(Broker.Kind.OLD_STOCK, NameServer.Kind.STOCK, Release.V4_9_7, 1, true),
                         new Scenario(Broker.Kind.STOCK, NameServer.Kind.STOCK, Release.V5_5_0, 30, false),
                         new Scenario(Broker.Kind.PHAROS, NameServer.Kind.STOCK, Release.V4_9_7, 30, false))
-                .limit(Boolean.getBoolean("long.runs") ? Long.MAX_VALUE : 2);
+                .limit(Boolean.getBoolean("long.runs") ? Long.MAX_VALUE : 1);
     }
 
     @ParameterizedTest

@@ -99,7 +99,7 @@ class TakeoverTest {
     @ParameterizedTest
     @CsvSource({
         "KILLED, V5_5_0, concurrently, false",
-        "KILLED, V5_5_0, orderly, false",
+        "KILLED, V5_5_0, orderly, true",
         "KILLED, V4_9_7, concurrently, true",
         "KILLED, V4_9_7, orderly, true",
         "STOPPED, V5_5_0, concurrently, true",
@@ -108,7 +108,7 @@ class TakeoverTest {
         "KILLED_WHILE_THE_BROKER_RESTARTS, V5_5_0, concurrently, false",
         "FROZEN, V5_5_0, concurrently, false",
         "FROZEN, V4_9_7, orderly, true",
-        "CUT_OFF, V5_5_0, concurrently, false",
+        "CUT_OFF, V5_5_0, concurrently, true",
         "CUT_OFF, V4_9_7, orderly, true"
     })
     void theSurvivorSoonConsumesAllQueuesAndNothingIsLost(Loss loss, Release release, String way, boolean rare) {

@@ -111,7 +111,8 @@ final class MixedLoad implements AutoCloseable {
     private static void awaitRoute(Sender sender, String topic) {
         Inspector.eventually("a route for " + topic).until(() -> {
             sender.send("ordered", topic, 0, 1);
-            return sender.sent().stream().anyMatch(sent -> sent.ok() && sent.topic().equals(topic));
+            return sender.sent().stream()
+                    .anyMatch(sent -> sent.ok() && sent.topic().equals(topic));
         });
     }
 
