@@ -2,6 +2,7 @@ package io.pharos.broker.config;
 
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
+import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
@@ -35,7 +36,7 @@ public final class BrokerConfigReader {
     private static final KeyCatalog KEYS = KeyCatalog.of(
             "broker",
             BrokerKeys.class,
-            Stream.of(ReplicationKeys.ALL, AccessKeys.ALL, OriginalKeys.ALL)
+            Stream.of(ReplicationKeys.ALL, AccessKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
                     .<ConfigKey<?>>flatMap(List::stream)
                     .toList());
 
@@ -50,6 +51,7 @@ public final class BrokerConfigReader {
     private final SettingsReader settings = new SettingsReader(KEYS);
     private @Nullable String nameServers;
     private @Nullable String plainAclFile;
+    private Map<String, String> environment = Map.of();
 
     /** From system properties. As in Apache RocketMQ, these win over the file. */
     private final Map<String, String> diskRatios = new HashMap<>();
@@ -90,6 +92,7 @@ public final class BrokerConfigReader {
     /** Takes ROCKETMQ_HOME, ROCKETMQ_ZONE and NAMESRV_ADDR, as the original does. */
     public BrokerConfigReader environment(Map<String, String> variables) {
         settings.environment(variables);
+        environment = Map.copyOf(variables);
         settings.setDefault(BrokerKeys.ZONE_NAME, variables.getOrDefault("ROCKETMQ_ZONE", ""));
         if (nameServers == null) {
             nameServers = variables.get(NAME_SERVERS_VARIABLE);
@@ -193,6 +196,7 @@ public final class BrokerConfigReader {
                     Path.of(settings.get(ServerKeys.ROCKETMQ_HOME), plainAclFile)
                             .toString());
         }
+        S3Keys.applyVariables(settings, environment);
         Host host = host();
         settings.setDefault(BrokerKeys.STORE_PATH_ROOT_DIR, root().toString());
         settings.setDefault(

@@ -1,0 +1,71 @@
+package io.pharos.store.internal.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DirectoryObjectStoreTest extends ObjectStoreContract {
+    @Override
+    ObjectStore open() throws IOException {
+        return ObjectStores.open("file://" + directory.resolve("the tier"), S3Settings.DEFAULTS);
+    }
+
+    @Test
+    void aMissingDirectoryIsAnOutage() throws IOException {
+        Files.delete(directory.resolve("the tier"));
+
+        assertEveryCallFails(store, "does not exist; check the URL, and that its disk is mounted");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aPutDeletesWhatKilledWritersLeft() throws IOException {
+        Path incoming = Files.createDirectory(directory.resolve("the tier/.incoming"));
+        Path old = Files.setLastModifiedTime(Files.createFile(incoming.resolve("old")), FileTime.fromMillis(0));
+        Path current = Files.createFile(incoming.resolve("current"));
+
+        store.put("key", new byte[1]);
+
+        assertThat(old).doesNotExist();
+        assertThat(current).exists();
+        assertThat(store.list("")).hasSize(1);
+    }
+
+    @Test
+    void invalidUrlsAreRejectedWithoutBeingRepeated() {
+        for (String url : List.of(
+                "/data",
+                "file://data",
+                "file:///",
+                "http://secret",
+                "s3://",
+                "s3://key:secret@b/p",
+                "s3://bucket/../a")) {
+            assertThatThrownBy(() -> ObjectStores.checkUrl(url))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void incompleteS3SettingsAreRejected() {
+        Map.of(
+                        S3Settings.DEFAULTS,
+                        "set tieredS3Region",
+                        S3Settings.of("127.0.0.1:9000", "a", "b"),
+                        "tieredS3Endpoint is invalid",
+                        S3Settings.of("http://127.0.0.1:9000", "a", ""),
+                        "set both",
+                        S3Settings.of("http://127.0.0.1:9000", "", ""),
+                        "there are no S3 credentials")
+                .forEach((settings, message) -> assertThatThrownBy(() -> ObjectStores.check("s3://bucket", settings))
+                        .hasMessageContaining(message));
+    }
+}
