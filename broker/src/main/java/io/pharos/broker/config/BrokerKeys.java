@@ -363,6 +363,11 @@ public final class BrokerKeys {
             true,
             Use.LIVE,
             "A new pop group that asks for the end starts at the first message if that is still in memory.");
+    public static final ConfigKey<Boolean> PRIORITY_ORDER_ASC = flag(
+            "priorityOrderAsc",
+            true,
+            Use.LIVE,
+            "Whether a larger number is a higher priority. With false, priority 0 is delivered first.");
     public static final ConfigKey<Boolean> SERVER_LOAD_BALANCER_ENABLE = flag(
             "serverLoadBalancerEnable",
             true,

@@ -110,7 +110,7 @@ final class OriginalKeys {
                     popCkOffsetMaxQueueSize=20000 enablePopBatchAck=false popLongPollingForceNotifyInterval=800
                     enableNotifyBeforePopCalculateLag=true enableNotifyAfterPopOrderLockRelease=true
                     retrieveMessageFromPopRetryTopicV1=true enableRetryTopicV2=false
-                    popFromRetryProbability=20 popFromRetryProbabilityForPriority=0 priorityOrderAsc=true
+                    popFromRetryProbability=20 popFromRetryProbabilityForPriority=0
                     popConsumerFSServiceInit=true popConsumerKVServiceLog=false popConsumerKVServiceInit=false
                     popConsumerKVServiceEnable=false popReviveMaxReturnSizePerRead=16384 popReviveConcurrency=32
                     popReviveMaxAttemptTimes=16 popReviveSkipIfGroupAbsent=true useSeparateRetryQueue=false

@@ -183,6 +183,8 @@ public final class Sending {
         if (isBack) {
             message = retrying.perhapsDead(message, request);
             message = RetryProperties.trimmed(message, message.topic().startsWith(Names.DEAD_LETTERS));
+        } else if (PriorityRouting.mayApply(message)) {
+            message = PriorityRouting.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
         }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         String uniqueKey = Objects.requireNonNull(key == null ? added : key);

@@ -133,6 +133,7 @@ class BrokerConfigTest {
                         operatorSigned=false
                         osPageCacheBusyTimeOutMills=1000
                         permissionGraceSeconds=35
+                        priorityOrderAsc=true
                         probeAfterMillis=5000
                         proxyAllow=*
                         quotaMaxDelayMillis=2000

@@ -109,9 +109,9 @@ class GroupsTest {
                 29,
                 "group [" + "x".repeat(120) + "...] must have 1 to 120 characters");
         assertRefused(
-                () -> groups.putAll(List.of(good, group("g", ",\"attributes\":{\"+priority.factor\":\"5\"}"))),
+                () -> groups.putAll(List.of(good, group("g", ",\"attributes\":{\"+priority.factor\":\"101\"}"))),
                 29,
-                "group [g]: attribute[priority.factor] refused: this broker has no use for any");
+                "group [g]: attribute[priority.factor] cannot be [101]; use a number from 0 to 100");
         assertRefused(
                 () -> groups.put(group("g", ",\"more\":\"" + "x".repeat(70_000) + "\"")),
                 29,

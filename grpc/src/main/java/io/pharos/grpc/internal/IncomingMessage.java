@@ -6,9 +6,12 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -47,6 +50,11 @@ record IncomingMessage(Message message, MessageType type, String properties) {
         } else if (type == MessageType.DELAY) {
             long due = Math.max(0, Resources.millis(system.getDeliveryTimestamp()));
             add(text, MessageProperties.TIMER_DELIVER_MILLIS, Long.toString(due));
+        } else if (type == MessageType.PRIORITY) {
+            if (system.getPriority() < 0) {
+                throw new ApiException(Code.BAD_REQUEST, "the priority must not be negative");
+            }
+            add(text, Priorities.PROPERTY, Integer.toString(system.getPriority()));
         } else if (type == MessageType.TRANSACTION) {
             addTransaction(text, message);
         }
@@ -84,22 +92,27 @@ record IncomingMessage(Message message, MessageType type, String properties) {
 
     private static MessageType typeOf(SystemProperties system) {
         MessageType declared = system.getMessageType();
-        if (system.hasPriority()
-                || !system.getLiteTopic().isEmpty()
-                || declared == MessageType.LITE
-                || declared == MessageType.PRIORITY) {
-            throw new ApiException(Code.UNSUPPORTED, "this broker has no lite topics and no message priorities");
+        if (!system.getLiteTopic().isEmpty() || declared == MessageType.LITE) {
+            throw new ApiException(Code.UNSUPPORTED, "this broker has no lite topics");
         }
-        boolean fifo = !system.getMessageGroup().isEmpty();
-        boolean timed = system.hasDeliveryTimestamp();
+        List<MessageType> implied = new ArrayList<>(1);
+        if (!system.getMessageGroup().isEmpty()) {
+            implied.add(MessageType.FIFO);
+        }
+        if (system.hasDeliveryTimestamp()) {
+            implied.add(MessageType.DELAY);
+        }
+        if (system.hasPriority()) {
+            implied.add(MessageType.PRIORITY);
+        }
         MessageType plain = declared == MessageType.TRANSACTION ? declared : MessageType.NORMAL;
-        MessageType actual = fifo ? MessageType.FIFO : timed ? MessageType.DELAY : plain;
-        if ((fifo && timed) || (declared != actual && declared != MessageType.MESSAGE_TYPE_UNSPECIFIED)) {
+        MessageType actual = implied.isEmpty() ? plain : implied.get(0);
+        if (implied.size() > 1 || (declared != actual && declared != MessageType.MESSAGE_TYPE_UNSPECIFIED)) {
             throw new ApiException(
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                    "a message of type " + declared + " with" + (fifo ? " a" : "out a") + " message group and with"
-                            + (timed ? " a" : "out a") + " delivery timestamp is not valid; only FIFO messages have the"
-                            + " first, and only DELAY messages the second");
+                    "a message of type " + declared + " has the fields of " + (implied.isEmpty() ? plain : implied)
+                            + "; only FIFO messages have a message group, only DELAY messages a delivery timestamp,"
+                            + " and only PRIORITY messages a priority");
         }
         return actual;
     }

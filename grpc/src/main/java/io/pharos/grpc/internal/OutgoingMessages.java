@@ -11,6 +11,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.pharos.client.internal.BodyCodec;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -78,6 +79,12 @@ final class OutgoingMessages {
             case ReservedProperties.TRACE_CONTEXT -> system.setTraceContext(value);
             case ReservedProperties.MESSAGE_GROUP ->
                 system.setMessageGroup(value).setMessageType(MessageType.FIFO);
+            case Priorities.PROPERTY -> {
+                int priority = Priorities.parse(value);
+                if (priority != Priorities.NONE) {
+                    system.setPriority(priority).setMessageType(MessageType.PRIORITY);
+                }
+            }
             case MessageProperties.HALF -> system.setMessageType(MessageType.TRANSACTION);
             case MessageProperties.TIMER_DELIVER_MILLIS, MessageProperties.TIMER_DUE -> {
                 Long due = Longs.tryParse(value);

@@ -206,10 +206,10 @@ final class Routes {
         return writable ? Permission.WRITE : Permission.NONE;
     }
 
-    /** By a topic's attribute {@code message.type}. A topic without one accepts all. */
+    /** By a topic's attribute {@code message.type}. A topic without one accepts all types that need no such topic. */
     static List<MessageType> acceptedTypes(String attribute) {
         return switch (attribute) {
-            case "NORMAL", "FIFO", "DELAY", "TRANSACTION" -> List.of(MessageType.valueOf(attribute));
+            case "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY" -> List.of(MessageType.valueOf(attribute));
             default -> List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
         };
     }

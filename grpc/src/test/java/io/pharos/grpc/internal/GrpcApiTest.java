@@ -122,8 +122,13 @@ class GrpcApiTest {
         assertRefused(
                 with(system -> system.setMessageType(MessageType.FIFO)),
                 Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                "without a message group");
-        assertRefused(with(system -> system.setPriority(1)), Code.UNSUPPORTED, "priorities");
+                "only FIFO messages have a message group");
+        assertRefused(with(system -> system.setPriority(-1)), Code.BAD_REQUEST, "must not be negative");
+        assertRefused(with(system -> system.setPriority(1)), Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE, "not PRIORITY");
+        assertRefused(
+                with(system -> system.setPriority(1).setMessageGroup("g")),
+                Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                "[FIFO, PRIORITY]");
         assertRefused(
                 with(system -> system.setDeliveryTimestamp(Resources.timestamp(Long.MAX_VALUE))),
                 Code.ILLEGAL_DELIVERY_TIME,

@@ -88,7 +88,7 @@ public record GroupConfig(
                 notifyConsumerIdsChangedEnable,
                 groupSysFlag,
                 consumeTimeoutMinute,
-                AttributeChanges.apply("group [" + name + "]", before.attributes, attributes, Map.of()),
+                GroupAttributes.apply(this, before.attributes),
                 kept);
     }
 

@@ -291,22 +291,7 @@ final class Poller implements LongPoll {
     private boolean pop(Poll poll, Lane lane, List<GroupQueue> queues) throws IOException {
         boolean mayLeaseNew = context.hasRoomForLeases(key);
         PopPlan plan = new PopPlan(context, poll, lane, this::wake);
-        boolean hasNewQueues = false;
-        int first = rotation++ & Integer.MAX_VALUE;
-        try {
-            for (int i = 0; i < queues.size() && !plan.isFull(); i++) {
-                GroupQueue queue = queues.get((first % queues.size() + i) % queues.size());
-                PopQueue state = context.state().find(queue);
-                if (state == null) {
-                    hasNewQueues = true;
-                } else {
-                    plan.add(queue, state, mayLeaseNew);
-                }
-            }
-        } catch (IOException | RuntimeException failure) {
-            plan.abandon();
-            throw failure;
-        }
+        boolean hasNewQueues = fill(plan, poll, queues, mayLeaseNew);
         if (hasNewQueues) {
             mustAlign = true;
         }
@@ -341,6 +326,34 @@ final class Poller implements LongPoll {
         }
         hold(poll);
         return true;
+    }
+
+    /** Adds queues to a plan, by priority or in turn. Returns whether one of them has no pop state yet. */
+    private boolean fill(PopPlan plan, Poll poll, List<GroupQueue> queues, boolean mayLeaseNew) throws IOException {
+        boolean hasNewQueues = false;
+        List<GroupQueue> ranked =
+                poll.request().ordered() ? null : context.rules().byPriority(key.group(), key.topic(), queues);
+        List<GroupQueue> order = ranked == null ? queues : ranked;
+        int first = ranked == null ? rotation++ & Integer.MAX_VALUE : 0;
+        try {
+            for (int i = 0; i < order.size() && !plan.isFull(); i++) {
+                // A lower priority must not overtake messages that only this attempt could not reach.
+                if (ranked != null && (hasNewQueues || plan.hasLeftMessages())) {
+                    break;
+                }
+                GroupQueue queue = order.get((first % order.size() + i) % order.size());
+                PopQueue state = context.state().find(queue);
+                if (state == null) {
+                    hasNewQueues = true;
+                } else {
+                    plan.add(queue, state, mayLeaseNew);
+                }
+            }
+        } catch (IOException | RuntimeException failure) {
+            plan.abandon();
+            throw failure;
+        }
+        return hasNewQueues;
     }
 
     /** Whether a poll has skipped messages for so long that its consumer needs a response. */

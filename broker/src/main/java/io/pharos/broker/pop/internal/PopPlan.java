@@ -78,6 +78,11 @@ final class PopPlan {
         return messages >= poll.request().maxMessages() || bytes >= MAX_BYTES;
     }
 
+    /** Whether the queues that were added may have messages that this plan does not deliver. */
+    boolean hasLeftMessages() {
+        return needed != null || remaining > 0;
+    }
+
     /** Where a further attempt may find more; null if the queues have nothing more. */
     @Nullable
     Lane needed() {

@@ -2,6 +2,7 @@ package io.pharos.broker.pop.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** What pops need to know about topics and groups. Thread-safe; never blocks. */
 public interface PopRules {
@@ -12,6 +13,11 @@ public interface PopRules {
      * @throws io.pharos.protocol.frame.RequestFailed if the group may not read the topic or queue
      */
     List<GroupQueue> queues(String group, String topic, int queueId);
+
+    /** The queues of {@link #queues} from the highest priority down; null if this pop is to ignore priorities. */
+    default @Nullable List<GroupQueue> byPriority(String group, String topic, List<GroupQueue> queues) {
+        return null;
+    }
 
     /** Whether a new group that asks for the end starts at offset 0 of a queue that is still all in memory. */
     default boolean readsYoungQueuesWhole() {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 public final class TopicAttributes {
     /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
-            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED"),
+            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "MIXED"),
             "cleanup.policy", Set.of("DELETE"),
             "queue.type", Set.of("SimpleCQ"));
 

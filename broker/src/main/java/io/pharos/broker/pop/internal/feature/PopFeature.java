@@ -37,6 +37,7 @@ import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.GetAllRequestModes;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PeekMessage;
 import io.pharos.protocol.broker.PollingInfo;
 import io.pharos.protocol.broker.PopMessage;
@@ -47,16 +48,19 @@ import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.MessageStore;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -274,6 +278,26 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
             }
         }
         return queues;
+    }
+
+    @Override
+    public @Nullable List<GroupQueue> byPriority(String group, String topic, List<GroupQueue> queues) {
+        TopicConfig known = topics.find(topic);
+        if (known == null || !Priorities.isPriorityTopic(known)) {
+            return null;
+        }
+        GroupConfig settings = groups.find(group);
+        int factor = settings == null ? Priorities.MAX_FACTOR : Priorities.factorOf(settings);
+        if (ThreadLocalRandom.current().nextInt(Priorities.MAX_FACTOR) >= factor) {
+            return null;
+        }
+        int sign = config.get().get(BrokerKeys.PRIORITY_ORDER_ASC) ? -1 : 1;
+        // Retry topics come last.
+        return queues.stream()
+                .sorted(Comparator.comparing(
+                                (GroupQueue queue) -> !queue.topic().equals(topic))
+                        .thenComparingInt(queue -> sign * queue.queueId()))
+                .toList();
     }
 
     @Override
