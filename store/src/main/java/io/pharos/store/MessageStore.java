@@ -13,6 +13,7 @@ import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.queue.ConsumeQueue;
 import io.pharos.store.internal.queue.Entries;
 import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.queue.TopicExpiry;
 import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.ReplicaLog;
@@ -199,7 +200,6 @@ public final class MessageStore implements AutoCloseable {
         flushing.every(OVERDUE_PERIOD, () -> writer.tracker().expire(settings.syncTimeout()));
         if (commit != null) {
             commit.start();
-
         } else {
             periodicFlush = flushing.every(settings.flushInterval(), flusher::flushIfDue);
         }
@@ -297,10 +297,7 @@ public final class MessageStore implements AutoCloseable {
         return found;
     }
 
-    /**
-     * What a {@link TagFilter} is asked about the message at an offset; empty when there is none, or nobody has used its queue
-     * since the start. That of a new message is in memory.
-     */
+    /** The tags code at an offset; empty without a message, or if the queue is unopened. A new message's is in memory. */
     public OptionalLong tagsCode(String topic, int queueId, long offset) throws IOException {
         ConsumeQueue queue = queues.inUse(topic, queueId);
         return queue == null ? OptionalLong.empty() : reader.tagsCode(queue, offset);
@@ -318,10 +315,7 @@ public final class MessageStore implements AutoCloseable {
         return queue == null ? 0 : queue.readable();
     }
 
-    /**
-     * Offset behind the last message that a queue had when the store was opened, whatever has come since; 0 for a queue that has
-     * come since.
-     */
+    /** The offset after the last message that a queue had when the store was opened; 0 for a newer queue. */
     public long endAtStart(String topic, int queueId) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
         return queue == null ? 0 : queue.endAtStart();
@@ -481,6 +475,12 @@ public final class MessageStore implements AutoCloseable {
     /** Keeps messages by other settings from now on. */
     public void retain(RetentionSettings settings) {
         retention.change(settings);
+    }
+
+    /** Applies the retention of single topics from now on. Not part of the public API. */
+    public void expireBy(TopicExpiry topics) {
+        reader.expireBy(topics);
+        retention.expireBy(topics);
     }
 
     /** Deletes messages that are older than they have to be, whatever the hour; returns before it is done. */

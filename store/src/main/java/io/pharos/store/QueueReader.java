@@ -9,6 +9,7 @@ import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.QueueSearch;
 import io.pharos.store.internal.queue.Queues;
 import io.pharos.store.internal.queue.RecordFilter;
+import io.pharos.store.internal.queue.TopicExpiry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class QueueReader {
     private final Queues queues;
     private volatile ReadLimits limits;
     private volatile long memoryBytes;
+    private volatile TopicExpiry expiry = TopicExpiry.NONE;
     private final DamagedMessages damaged = new DamagedMessages();
     private final CorruptRecords corrupt;
 
@@ -64,7 +66,17 @@ final class QueueReader {
 
     /** Offset of the first message that is still there. */
     long min(ConsumeQueue queue) throws IOException {
-        return queue.min(log.start());
+        return unexpired(queue, queue.min(log.start()));
+    }
+
+    void expireBy(TopicExpiry topics) {
+        expiry = topics;
+    }
+
+    /** Raises a minimum offset past expired messages. A limit after the queue's end belongs to an earlier queue of that name. */
+    private long unexpired(ConsumeQueue queue, long min) {
+        long limit = expiry.expiredBefore(queue.name().topic(), queue.name().queueId());
+        return limit > min && limit <= queue.readable() ? limit : min;
     }
 
     boolean isInMemory(long physical) {
@@ -98,6 +110,7 @@ final class QueueReader {
         if (min < 0) {
             return null;
         }
+        min = unexpired(queue, min);
         long max = queue.readable();
         if (max == 0) {
             return new Found(Found.Status.NO_MESSAGE_IN_QUEUE, 0, min, max);

@@ -10,6 +10,7 @@ import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.internal.queue.TopicExpiry;
 import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +91,7 @@ final class Retention {
     private boolean failing;
 
     private volatile RetentionSettings settings;
+    private volatile TopicExpiry expiry = TopicExpiry.NONE;
     private volatile int percent = -1;
     private volatile boolean requested;
 
@@ -154,7 +156,11 @@ final class Retention {
     }
 
     private long expiredBeforeMillis() {
-        return clock.wallMillis() - settings.keep().toMillis();
+        return clock.wallMillis() - Math.max(settings.keep().toMillis(), expiry.minKeepMillis());
+    }
+
+    void expireBy(TopicExpiry topics) {
+        expiry = topics;
     }
 
     /** Whether records before the log's start may be unexpired. Thread-safe. */
