@@ -6,6 +6,7 @@ import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** A message to send. Immutable: each {@code with} method returns a copy. Invalid values throw {@link InvalidArgumentException}. */
@@ -120,6 +122,15 @@ public final class Message {
         return withProperty(Deduplication.IDEMPOTENCY_KEY, value);
     }
 
+    /**
+     * On a topic with {@code message.type=PRIORITY}, pop consumers receive a higher priority first. A value beyond the topic's
+     * queues counts as the highest. The message cannot also be ordered, delayed or transactional.
+     */
+    public Message withPriority(int priority) {
+        Arguments.inRange("priority", priority, 0, Integer.MAX_VALUE);
+        return withProperty(Priorities.PROPERTY, Integer.toString(priority));
+    }
+
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
@@ -173,6 +184,11 @@ public final class Message {
 
     public Optional<String> idempotencyKey() {
         return Optional.ofNullable(properties.get(Deduplication.IDEMPOTENCY_KEY));
+    }
+
+    public OptionalInt priority() {
+        int priority = Priorities.parse(properties.get(Priorities.PROPERTY));
+        return priority == Priorities.NONE ? OptionalInt.empty() : OptionalInt.of(priority);
     }
 
     public int delayLevel() {

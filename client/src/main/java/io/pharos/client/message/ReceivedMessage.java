@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.error.CorruptMessageException;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A message delivered to a consumer. Immutable. Applications may implement it in their tests.
@@ -67,6 +69,12 @@ public interface ReceivedMessage {
         return property(MessageProperties.KEYS)
                 .map(keys -> List.of(keys.trim().split(" +", -1)))
                 .orElse(List.of());
+    }
+
+    /** The priority that it was sent with. */
+    default OptionalInt priority() {
+        int priority = Priorities.parse(property(Priorities.PROPERTY).orElse(null));
+        return priority == Priorities.NONE ? OptionalInt.empty() : OptionalInt.of(priority);
     }
 
     /** How often consuming it has failed before. */

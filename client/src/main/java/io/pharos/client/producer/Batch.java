@@ -86,7 +86,8 @@ final class Batch {
     /** Gives a receipt to each message that has not expired meanwhile, and returns those messages. */
     List<PendingSend> acknowledge(String topic, Acknowledgement acknowledgement) {
         SendMessage.Answer response = acknowledgement.answer();
-        MessageQueue stored = new MessageQueue(topic, queue.brokerName(), queue.queueId());
+        int queueId = sends.get(0).message.prioritized() ? response.queueId() : queue.queueId();
+        MessageQueue stored = new MessageQueue(topic, queue.brokerName(), queueId);
         // Only a trace record needs each message's own offset id.
         List<String> offsetIds = sends.get(0).observed == null
                 ? List.of()

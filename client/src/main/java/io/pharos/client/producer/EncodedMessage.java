@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param properties UTF-8
  * @param body compressed as {@code sysFlag} says
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
+ * @param prioritized whether the broker chooses its queue, which it does not do in a batch
  * @param orderingHash the hash of the ordering key; null for an unordered message
  * @param idempotencyHash the hash of the idempotency key; null without one
  */
@@ -20,6 +21,7 @@ record EncodedMessage(
         int sysFlag,
         long bornMillis,
         boolean delayed,
+        boolean prioritized,
         @Nullable Integer orderingHash,
         @Nullable Integer idempotencyHash) {
     private static final int ENTRY_HEADER_BYTES = 22;

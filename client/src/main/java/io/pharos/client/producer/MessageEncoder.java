@@ -41,6 +41,11 @@ final class MessageEncoder {
                     "the body has " + body.remaining() + " bytes, the limit is " + settings.maxMessageBytes()
                             + "; split it, or raise maxMessageBytes and the broker's maxMessageSize");
         }
+        boolean prioritized = message.priority().isPresent();
+        if (prioritized && (half || isDelayed(message) || message.orderingKey().isPresent())) {
+            throw new InvalidArgumentException("brokers ignore the priority of an ordered, delayed or transactional"
+                    + " message; leave out one of the two");
+        }
         int sysFlag = 0;
         if (compressionFlag != 0 && body.remaining() >= settings.compressFromBytes()) {
             byte[] compressed = BodyCodec.compress(compressionFlag, message.body());
@@ -58,6 +63,7 @@ final class MessageEncoder {
                 half ? sysFlag | SysFlag.PREPARED : sysFlag,
                 now,
                 half || isDelayed(message),
+                prioritized,
                 message.orderingKey().map(String::hashCode).orElse(null),
                 message.idempotencyKey().map(String::hashCode).orElse(null));
     }

@@ -52,7 +52,7 @@ final class PendingSend {
         this.message = message;
         this.startNanos = startNanos;
         this.synchronous = synchronous;
-        solo = message.delayed();
+        solo = message.delayed() || message.prioritized();
     }
 
     int heapBytes() {

@@ -92,6 +92,25 @@ public record GroupConfig(
                 kept);
     }
 
+    /** The same with other attributes. */
+    public GroupConfig withAttributes(Map<String, String> replacement) {
+        return new GroupConfig(
+                name,
+                consumeEnable,
+                consumeFromMinEnable,
+                consumeBroadcastEnable,
+                consumeMessageOrderly,
+                retryQueueNums,
+                retryMaxTimes,
+                brokerId,
+                whichBrokerWhenConsumeSlowly,
+                notifyConsumerIdsChangedEnable,
+                groupSysFlag,
+                consumeTimeoutMinute,
+                replacement,
+                others);
+    }
+
     /** The body that carries one. */
     public byte[] encode() {
         return Json.write(this::write);

@@ -120,24 +120,56 @@ public final class GroupAdmin {
 
     /** Creates the group where it is missing. Fails on a broker that has it with another retry limit. */
     public List<Outcome> create(Scope scope, String group, @Nullable Integer maxRetries) {
-        ResourceNames.checkGroup(group);
-        if (maxRetries != null && maxRetries < 0) {
-            throw AdminException.invalid("the number of retries must not be negative");
-        }
+        return create(scope, group, maxRetries, Map.of());
+    }
+
+    /** The same with attributes. */
+    public List<Outcome> create(
+            Scope scope, String group, @Nullable Integer maxRetries, Map<String, String> attributes) {
+        check(group, maxRetries);
         Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
         scope.requireOneCluster(tables);
         return discovery.change(tables, (broker, groups) -> {
             GroupConfig existing = groups.get(group);
             if (existing == null) {
-                GroupConfig defaults = GroupConfig.of(group);
+                GroupConfig defaults = GroupConfig.of(group).withAttributes(attributes);
                 broker.putGroup(defaults, requireNonNullElse(maxRetries, defaults.retryMaxTimes()));
                 return "created";
             }
             if (maxRetries != null && maxRetries != existing.retryMaxTimes()) {
                 throw AdminException.rejected("already exists with " + existing.retryMaxTimes() + " retries");
             }
+            if (!existing.attributes().entrySet().containsAll(attributes.entrySet())) {
+                throw AdminException.rejected(
+                        "already exists with the attributes " + existing.attributes() + "; run 'pharos group update'");
+            }
             return "already exists";
         });
+    }
+
+    /** Changes the retry limit, if one is given, and sets attributes. The other settings stay. */
+    public List<Outcome> update(
+            Scope scope, String group, @Nullable Integer maxRetries, Map<String, String> attributes) {
+        check(group, maxRetries);
+        Partial<Map<BrokerClient, Map<String, GroupConfig>>> tables = discovery.query(scope, BrokerClient::groups);
+        scope.requireOneCluster(tables);
+        if (tables.failures().isEmpty()
+                && tables.value().values().stream().noneMatch(groups -> groups.containsKey(group))) {
+            throw AdminException.rejected("group " + group + " does not exist; run 'pharos group create'");
+        }
+        return discovery.change(tables, (broker, groups) -> {
+            // Consumers create their group only on the brokers that they use.
+            GroupConfig before = groups.getOrDefault(group, GroupConfig.of(group));
+            broker.putGroup(before.withAttributes(attributes), requireNonNullElse(maxRetries, before.retryMaxTimes()));
+            return "updated";
+        });
+    }
+
+    private static void check(String group, @Nullable Integer maxRetries) {
+        ResourceNames.checkGroup(group);
+        if (maxRetries != null && maxRetries < 0) {
+            throw AdminException.invalid("the number of retries must not be negative");
+        }
     }
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */

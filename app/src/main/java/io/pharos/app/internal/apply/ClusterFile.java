@@ -31,6 +31,7 @@ record ClusterFile(
             @Nullable Boolean ordered,
             @Nullable Boolean enabled,
             @Nullable Boolean broadcast,
+            @Nullable Map<String, String> attributes,
             List<String> brokers) {}
 
     /** {@code info} has the resolved secret, if there is one. */

@@ -93,13 +93,15 @@ final class ClusterFileReader {
         if (ResourceNames.isSystemGroup(name)) {
             throw value.invalid(name + " is a system group; remove it from the file");
         }
-        Map<String, YamlValue> keys = value.members("maxRetries", "ordered", "enabled", "broadcast", "brokers");
+        Map<String, YamlValue> keys =
+                value.members("maxRetries", "ordered", "enabled", "broadcast", "attributes", "brokers");
         return new ClusterFile.Group(
                 value,
                 optional(keys.get("maxRetries"), YamlValue::count),
                 optional(keys.get("ordered"), YamlValue::flag),
                 optional(keys.get("enabled"), YamlValue::flag),
                 optional(keys.get("broadcast"), YamlValue::flag),
+                section(keys.get("attributes"), (key, text) -> text.text()),
                 texts(keys.get("brokers")));
     }
 

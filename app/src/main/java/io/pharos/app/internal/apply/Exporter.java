@@ -136,6 +136,7 @@ final class Exporter {
         settings.put("ordered", group.consumeMessageOrderly());
         settings.put("enabled", group.consumeEnable());
         settings.put("broadcast", group.consumeBroadcastEnable());
+        settings.put("attributes", new TreeMap<>(group.attributes()));
         return settings;
     }
 

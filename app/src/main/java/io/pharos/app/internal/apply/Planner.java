@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.broker.topic.internal.TopicAttributes;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserRequest;
@@ -152,12 +153,7 @@ final class Planner {
         }
         TopicConfig existing = broker.topics().get(name);
         TopicConfig before = existing == null ? TopicAdmin.defaults(name) : existing;
-        Map<String, String> attributes = Objects.requireNonNullElse(wanted.attributes(), before.attributes());
-        Map<String, String> edits = new TreeMap<>();
-        attributes.forEach((key, value) -> edits.put("+" + key, value));
-        before.attributes().keySet().stream()
-                .filter(key -> !attributes.containsKey(key))
-                .forEach(key -> edits.put("-" + key, ""));
+        Map<String, String> edits = edits(before.attributes(), wanted.attributes());
         TopicConfig request =
                 wanted.source().checked(() -> wanted.settings().applyTo(before).withAttributes(edits));
         TopicConfig after = request.withAttributes(
@@ -171,10 +167,19 @@ final class Planner {
                 () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
     }
 
+    /** The attribute changes of a request. Without wanted attributes, all stay. */
+    private static Map<String, String> edits(Map<String, String> before, @Nullable Map<String, String> wanted) {
+        Map<String, String> after = Objects.requireNonNullElse(wanted, before);
+        Map<String, String> edits = new TreeMap<>();
+        after.forEach((key, value) -> edits.put("+" + key, value));
+        before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(key -> edits.put("-" + key, ""));
+        return edits;
+    }
+
     private void planGroup(BrokerState broker, String name, ClusterFile.Group wanted) {
         GroupConfig existing = broker.groups().get(name);
         GroupConfig before = existing == null ? GroupConfig.of(name) : existing;
-        GroupConfig after = new GroupConfig(
+        GroupConfig request = new GroupConfig(
                 name,
                 Objects.requireNonNullElse(wanted.enabled(), before.consumeEnable()),
                 before.consumeFromMinEnable(),
@@ -187,15 +192,16 @@ final class Planner {
                 before.notifyConsumerIdsChangedEnable(),
                 before.groupSysFlag(),
                 before.consumeTimeoutMinute(),
-                before.attributes(),
+                edits(before.attributes(), wanted.attributes()),
                 before.others());
+        GroupConfig after = wanted.source().checked(() -> request.following(before));
         add(
                 "group " + name,
                 broker,
                 existing == null ? Map.of() : Exporter.group(existing),
                 Exporter.group(after),
                 false,
-                () -> broker.broker().putGroup(after));
+                () -> broker.broker().call(new CreateGroup(request)));
     }
 
     private void planQuota(BrokerState broker, ClusterFile.Limits wanted) {

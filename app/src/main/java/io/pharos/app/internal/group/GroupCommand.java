@@ -12,7 +12,9 @@ import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.cli.Times;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,11 +24,12 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code pharos group}. */
 @Command(
         name = "group",
-        description = "Shows consumer groups and their lag; creates, deletes and resets them.",
+        description = "Shows consumer groups and their lag; creates, changes, deletes and resets them.",
         subcommands = {
             GroupCommand.ListAll.class,
             GroupCommand.Describe.class,
             GroupCommand.Create.class,
+            GroupCommand.Update.class,
             GroupCommand.Delete.class,
             ResetCommand.class
         })
@@ -94,23 +97,46 @@ public final class GroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Creates a consumer group on all brokers of the cluster.")
-    static final class Create extends ClientCommand {
+    /** The parameters of {@code create} and {@code update}. */
+    abstract static class Change extends ClientCommand {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
-        private String name = "";
+        String name = "";
 
         @Option(
                 names = "--max-retries",
                 paramLabel = "N",
-                description = "Retry limit for consumers that set none. Default: 16.")
-        private @Nullable Integer maxRetries;
+                description = "Retry limit for consumers that set none. New groups: 16.")
+        @Nullable
+        Integer maxRetries;
+
+        @Option(
+                names = "--attribute",
+                paramLabel = "KEY=VALUE",
+                description = "For example priority.factor=80. Repeatable.")
+        Map<String, String> attributes = new TreeMap<>();
 
         @Mixin
-        private ScopeOptions scope = new ScopeOptions();
+        ScopeOptions scope = new ScopeOptions();
+    }
 
+    @Command(name = "create", description = "Creates a consumer group on all brokers of the cluster.")
+    static final class Create extends Change {
         @Override
         protected int run() {
-            return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries));
+            return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries, attributes));
+        }
+    }
+
+    @Command(
+            name = "update",
+            description = "Changes a group's retry limit or attributes on all brokers of the cluster.")
+    static final class Update extends Change {
+        @Override
+        protected int run() {
+            if (maxRetries == null && attributes.isEmpty()) {
+                throw usage("give --max-retries or --attribute");
+            }
+            return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, maxRetries, attributes));
         }
     }
 

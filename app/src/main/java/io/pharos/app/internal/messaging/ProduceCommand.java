@@ -48,6 +48,12 @@ public final class ProduceCommand extends MessagingCommand {
     @Option(names = "--deliver-at", paramLabel = "TIME", description = "Delivery time, such as 2026-01-31T08:00:00Z.")
     private @Nullable String deliverAt;
 
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "On a priority topic, a higher one is delivered first.")
+    private @Nullable Integer priority;
+
     @Option(names = "--unordered", description = "Spreads lines over all queues. Default: one queue, in order.")
     private boolean unordered;
 
@@ -67,6 +73,9 @@ public final class ProduceCommand extends MessagingCommand {
         message(new byte[1]);
         if (delay != null && deliverAt != null) {
             throw usage("give either --delay or --deliver-at");
+        }
+        if (priority != null && (delay != null || deliverAt != null)) {
+            throw usage("a delayed message cannot have a priority; leave out --priority or the delay");
         }
         if (delay != null) {
             timing = DelayOption.delay(delay, admin());
@@ -106,8 +115,10 @@ public final class ProduceCommand extends MessagingCommand {
                     empty++;
                 } else {
                     sendLine(producer, line, count);
-                    // Lines must not use up their deadline in the buffer. Each delayed line takes a round trip.
-                    if (delay != null || deliverAt != null || producer.bufferedBytes() > MAX_BUFFERED_BYTES) {
+                    // Lines must not use up their deadline in the buffer. A line that is not batched takes a round
+                    // trip.
+                    boolean isBatched = delay == null && deliverAt == null && priority == null;
+                    if (!isBatched || producer.bufferedBytes() > MAX_BUFFERED_BYTES) {
                         producer.flush();
                     }
                 }
@@ -157,6 +168,9 @@ public final class ProduceCommand extends MessagingCommand {
         message = key == null ? message : message.withKeys(key);
         for (Map.Entry<String, String> property : properties.entrySet()) {
             message = message.withProperty(property.getKey(), property.getValue());
+        }
+        if (priority != null) {
+            return message.withPriority(priority);
         }
         return unordered || (body != null && key == null)
                 ? message

@@ -115,13 +115,15 @@ final class MessageApi {
     }
 
     private List<Outcome> send(Input input) {
-        String topic = input.allow("body", "tag", "keys").path("topic");
+        String topic = input.allow("body", "tag", "keys", "priority").path("topic");
         new TopicAdmin(reader).requireExists(topic);
         String tag = input.text("tag");
         String[] keys = input.list("keys").toArray(String[]::new);
         Message plain = build("body", () -> Message.of(topic, input.required("body")));
         Message tagged = tag == null ? plain : build("tag", () -> plain.withTag(tag));
-        Message message = keys.length == 0 ? tagged : build("keys", () -> tagged.withKeys(keys));
+        Message keyed = keys.length == 0 ? tagged : build("keys", () -> tagged.withKeys(keys));
+        Integer priority = input.integer("priority", 0, Integer.MAX_VALUE);
+        Message message = priority == null ? keyed : keyed.withPriority(priority);
         SendReceipt receipt = TestSender.send(config, message);
         return List.of(new Outcome(receipt.queue().brokerName(), true, receipt.messageId()));
     }

@@ -261,6 +261,8 @@ export const chinese = {
     operator: "操作员",
     "Optional.": "可选。",
     "Optional. For example: {0}": "可选。例如：{0}",
+    "Optional. Only for priority topics.": "可选，仅用于优先级主题。",
+    Priority: "优先级",
     "Optional. Separated by commas.": "可选，用逗号分隔。",
     "Ordered topic": "顺序主题",
     "Out, msg/s": "读取（条/秒）",

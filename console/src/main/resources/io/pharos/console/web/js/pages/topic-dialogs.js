@@ -144,5 +144,6 @@ export function SendMessage({ topic, onClose }) {
             field({ name: "tag", label: t("Tag"), hint: t("Optional.") }),
             field({ name: "keys", label: t("Keys"), hint: t("Optional. Separated by commas.") }),
         ),
+        field({ name: "priority", label: t("Priority"), hint: t("Optional. Only for priority topics.") }),
     );
 }
