@@ -83,6 +83,10 @@ public final class GrpcAgent {
             }
             case "recall" -> producer.recallMessage(words.get(1), words.get(2));
             case "transact" -> transact(words.get(1), words.get(2), words.get(3));
+            case "prioritize" ->
+                producer.send(message(words.get(1), words.get(2))
+                        .setPriority(Integer.parseInt(words.get(3)))
+                        .build());
             case "push" -> push(words.get(1), words.get(2));
             default -> throw new IllegalArgumentException(words.toString());
         }
@@ -158,7 +162,9 @@ public final class GrpcAgent {
         return String.join(
                 "|",
                 StandardCharsets.UTF_8.decode(message.getBody()),
-                message.getTag().orElse(""),
+                message.getTag()
+                        .or(() -> message.getPriority().map(priority -> "priority " + priority))
+                        .orElse(""),
                 message.getKeys().stream().sorted().collect(Collectors.joining(",")),
                 message.getProperties().entrySet().stream()
                         .map(String::valueOf)

@@ -33,9 +33,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -214,8 +216,34 @@ abstract class GrpcClientCases {
         return await().atMost(TIMEOUT);
     }
 
+    @Test
+    void urgentMessagesComeFirstOnEachBroker() {
+        String topic = topic("Prioritized", Map.of("+message.type", "PRIORITY"));
+        GrpcClient client = client("java");
+        for (int i = 0; i < 8; i++) {
+            client.sendWithPriority(topic, "m", i % 2);
+        }
+        client.sendWithPriority(topic, "m", 7);
+
+        List<String> received = client.receive("prioritized", topic, "*", 9);
+
+        assertThat(received).filteredOn("m|priority 0||||1"::equals).hasSize(4);
+        assertThat(received).filteredOn("m|priority 1||||1"::equals).hasSize(4);
+        assertThat(received).contains("m|priority 7||||1");
+        // Each broker responds once, with its urgent messages first.
+        assertThat(IntStream.range(1, 9)
+                        .filter(i -> received.get(i - 1).contains("priority 0")
+                                && !received.get(i).contains("priority 0")))
+                .hasSizeLessThan(cluster.brokers.size());
+    }
+
     String topic(String name) {
-        onAllBrokers(new CreateTopic(new TopicConfig(name, 2, 2, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
+        return topic(name, Map.of());
+    }
+
+    String topic(String name, Map<String, String> attributes) {
+        onAllBrokers(
+                new CreateTopic(new TopicConfig(name, 2, 2, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
         eventually().ignoreExceptions().until(() -> remoting.queues(name).size() == 2 * cluster.brokers.size());
         return name;
     }

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -177,10 +178,9 @@ public final class ChildJvm implements AutoCloseable {
     /** How many lines of all its logs have a part that matches a regular expression. */
     public long logged(String expression) {
         Pattern pattern = Pattern.compile(expression);
-        try (Stream<Path> files = Files.walk(folder)) {
+        try {
             long found = 0;
-            for (Path log :
-                    files.filter(path -> path.toString().endsWith(".log")).toList()) {
+            for (Path log : logs(folder.toFile()).toList()) {
                 try (Stream<String> lines = Files.lines(log)) {
                     found += lines.filter(pattern.asPredicate()).count();
                 }
@@ -189,6 +189,14 @@ public final class ChildJvm implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the logs in " + folder, e);
         }
+    }
+
+    /** Unlike {@link Files#walk}, this does not fail when the process deletes a file meanwhile. */
+    private static Stream<Path> logs(File file) {
+        File[] children = file.listFiles();
+        return children != null
+                ? Stream.of(children).flatMap(ChildJvm::logs)
+                : Stream.of(file.toPath()).filter(path -> path.toString().endsWith(".log"));
     }
 
     private int status(String key) {

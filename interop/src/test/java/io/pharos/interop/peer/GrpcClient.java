@@ -24,6 +24,11 @@ public final class GrpcClient {
         order("send", topic, body, "fifo", messageGroup, "");
     }
 
+    /** Only the Java client. The message is described with "priority N" in place of a tag. */
+    public void sendWithPriority(String topic, String body, int priority) {
+        order("prioritize", topic, body, Integer.toString(priority));
+    }
+
     /** Returns the recall handle. */
     public String sendAt(String topic, String body, long deliverAtMillis) {
         return order("send", topic, body, "timed", "", Long.toString(deliverAtMillis))
@@ -47,6 +52,11 @@ public final class GrpcClient {
     /** The same, but makes each message visible again after its first delivery. */
     public List<String> receiveTwice(String group, String topic, int count) {
         return order("receive", group, topic, "*", Integer.toString(2 * count), "retry");
+    }
+
+    /** The same for one response of any size. */
+    public List<String> receiveAndRetry(String group, String topic) {
+        return order("receive", group, topic, "*", "1", "retry");
     }
 
     /** Starts a push consumer, which fails on bodies that start with "fail". */

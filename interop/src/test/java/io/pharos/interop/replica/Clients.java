@@ -6,6 +6,7 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.GroupConfig;
 import java.time.Duration;
+import java.util.Map;
 
 /** The Pharos client that the loads share. */
 final class Clients implements AutoCloseable {
@@ -21,13 +22,22 @@ final class Clients implements AutoCloseable {
 
     /** Creates a topic and a group of the same name, and returns a consumer of both. */
     ConsumerBuilder consumer(String name) {
-        create(name);
+        return consumer(name, Map.of());
+    }
+
+    /** The same with attributes of the topic. */
+    ConsumerBuilder consumer(String name, Map<String, String> attributes) {
+        create(name, attributes);
         return client.consumer(name).subscribe(name).startFrom(StartPosition.EARLIEST);
     }
 
     /** Creates a topic and a group of the same name. */
     void create(String name) {
-        cluster.inspector.createTopic(name);
+        create(name, Map.of());
+    }
+
+    private void create(String name, Map<String, String> attributes) {
+        cluster.inspector.createTopic(name, attributes);
         Inspector.eventually("the group")
                 .untilAsserted(() -> cluster.client(cluster.awaitRepaired()).putGroup(GroupConfig.of(name)));
     }

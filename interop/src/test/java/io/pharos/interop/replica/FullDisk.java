@@ -17,16 +17,11 @@ enum FullDisk implements Fault {
             Machine slave = scene.slave();
             Tmpfs crowded = slave.disk().orElseThrow();
             long start = cluster.logStart(slave);
-            // A young cluster has disks of 64 MiB and a foreign file of 40 MiB. An older one needs more of both.
-            for (Machine machine : cluster.machines) {
-                Tmpfs disk = machine.disk().orElseThrow();
-                long older = Math.max(0, disk.usedBytes() - 12 * MIB);
-                disk.resize(64 * MIB + 2 * older);
-                if (machine.equals(slave)) {
-                    disk.fill(40 * MIB + older);
-                }
-            }
             scene.traffic().sendBallast(240);
+            // Deletion begins above 85 %. The rest leaves room for the loads and the snapshots meanwhile.
+            long size = crowded.usedBytes() + 256 * MIB;
+            crowded.resize(size);
+            crowded.fill(size * 88 / 100 - crowded.usedBytes());
             Inspector.eventually("doctor's finding of the short log")
                     .untilAsserted(() -> assertThat(new Doctor(cluster.inspector.client).examine())
                             .anyMatch(finding -> finding.subject().endsWith(slave.address())
@@ -38,7 +33,7 @@ enum FullDisk implements Fault {
             scene.traffic().awaitService();
             Inspector.eventually("a master with the whole log")
                     .until(() -> cluster.logStart(cluster.at(cluster.inspector.routedMaster())) == start);
-            cluster.machines.forEach(machine -> machine.disk().orElseThrow().restoreSize());
+            crowded.restoreSize();
             scene.master().broker().restart();
         }
     },

@@ -13,6 +13,7 @@ import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,10 +49,12 @@ class PopClientsFailoverTest {
                         .connect()) {
             String master = inspector.awaitHealthy(2);
             inspector.createTopic(Inspector.TOPIC);
+            inspector.createTopic("urgent", Map.of("message.type", "PRIORITY"));
             inspector.broker(master).putGroup(GroupConfig.of(PUSHED));
             GrpcClient grpc =
                     new PopPeers(lab).java("127.0.0.1:" + grpcPorts.get(0) + ";127.0.0.1:" + grpcPorts.get(1));
             Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.send(Inspector.TOPIC, "before", "t"));
+            Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.sendWithPriority("urgent", "low", 0));
             grpc.push(PUSHED, Inspector.TOPIC);
             awaitPushed(grpc, "before");
             PopConsumer consumer =
@@ -71,6 +74,14 @@ class PopClientsFailoverTest {
             consumer.ack(again);
             Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.send(Inspector.TOPIC, "after", "t"));
             awaitPushed(grpc, "after");
+            Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.sendWithPriority("urgent", "high", 3));
+            assertThat(client.consumer("urgent")
+                            .subscribe("urgent")
+                            .startPopping()
+                            .receive(32, Duration.ofHours(1), Inspector.TIMEOUT))
+                    .extracting(popped -> popped.message().text())
+                    .startsWith("high")
+                    .endsWith("low");
         }
     }
 

@@ -9,9 +9,10 @@ import io.pharos.interop.replica.Inspector.Position;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
-/** A pop consumer that acknowledges most messages, lets some reappear, and keeps some invisible for hours. */
+/** A pop consumer of a priority topic that acknowledges most messages, lets some reappear, and keeps some invisible for hours. */
 final class PopLoad extends SteppedLoad {
     private static final String TOPIC = "popped";
     private static final Duration INVISIBLE = Duration.ofSeconds(4);
@@ -26,25 +27,31 @@ final class PopLoad extends SteppedLoad {
     PopLoad(Clients clients) {
         super(Duration.ofMillis(50));
         producer = clients.producer;
-        consumer = clients.consumer(TOPIC).startPopping();
+        consumer = clients.consumer(TOPIC, Map.of("message.type", "PRIORITY")).startPopping();
         deliveries.forbid("a settled message");
+        deliveries.forbid("a message behind a lower priority");
     }
 
     @Override
     void step(long number) {
-        producer.send(Message.of(TOPIC, Long.toString(number)));
+        producer.send(Message.of(TOPIC, Long.toString(number)).withPriority((int) (number % Inspector.QUEUES)));
         deliveries.expect(Long.toString(number));
         receive();
     }
 
     private void receive() {
         Instant visibleAgain = Instant.now().plus(INVISIBLE);
+        int previous = Integer.MAX_VALUE;
         for (PoppedMessage popped : consumer.receive(16, INVISIBLE, Duration.ofMillis(100))) {
             ReceivedMessage message = popped.message();
             Position position = new Position(message.queue().queueId(), message.queueOffset());
             if (settled.contains(position)) {
                 deliveries.receive("a settled message");
             }
+            if (message.priority().orElseThrow() > previous) {
+                deliveries.receive("a message behind a lower priority");
+            }
+            previous = message.priority().orElseThrow();
             long number = Long.parseLong(message.text());
             if (number % 10 == 1 && message.retries() == 0) {
                 continue;

@@ -132,7 +132,7 @@ class SecuredClientsTest {
             retry(() -> client.transact(name, round + "-half", "by the check"));
             List<String> seen = new ArrayList<>();
             return () -> {
-                seen.addAll(client.receiveTwice(name, name, 1));
+                seen.addAll(client.receiveAndRetry(name, name));
                 assertThat(seen)
                         .as(name)
                         .anyMatch(text -> isRetry(text, round))
