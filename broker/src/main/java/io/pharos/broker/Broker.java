@@ -35,6 +35,7 @@ import io.pharos.broker.quota.internal.feature.QuotaFeature;
 import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replication.internal.ApacheMaster;
 import io.pharos.broker.replication.internal.feature.ReplicationFeature;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.send.internal.feature.SendFeature;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.feature.SettingsFeature;
@@ -154,6 +155,7 @@ public final class Broker implements AutoCloseable {
         features.add(new MemoryFeature(context.memory()));
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
+        var retention = features.add(new RetentionFeature(context, storage, topics));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
         var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));
@@ -198,6 +200,7 @@ public final class Broker implements AutoCloseable {
                 stats,
                 frontEnds.cluster(),
                 popThreads));
+        retention.keepLeased(pops.service()::lowestLeases);
         features.add(new TraceFeature(
                 context,
                 new Tracer.Sources(

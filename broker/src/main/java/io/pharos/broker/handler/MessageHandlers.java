@@ -15,6 +15,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.store.KeyMatches;
 import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -62,7 +63,9 @@ public final class MessageHandlers {
                 request.beginTimestamp(),
                 request.endTimestamp()));
         ExtFields fields = new QueryMessage.Answer(matches.indexedMillis(), matches.indexedOffset()).toExt();
-        if (matches.messages().isEmpty()) {
+        List<MessageRecord> messages =
+                matches.messages().stream().filter(this::isRetained).toList();
+        if (messages.isEmpty()) {
             // Known clients show this text.
             return new Reply(
                     ResponseCode.QUERY_NOT_FOUND,
@@ -70,7 +73,16 @@ public final class MessageHandlers {
                     fields,
                     Command.NO_BODY);
         }
-        return Reply.ok(fields, joined(matches.messages()));
+        return Reply.ok(fields, joined(messages));
+    }
+
+    /** A message that its topic's retention has expired stays in the commit log until its segment is deleted. */
+    private boolean isRetained(MessageRecord message) {
+        try {
+            return message.queueOffset() >= store.minOffset(message.topic(), message.queueId());
+        } catch (IOException unreadableQueue) {
+            return true;
+        }
     }
 
     private static byte[] joined(List<MessageRecord> messages) {
@@ -82,7 +94,7 @@ public final class MessageHandlers {
 
     private Reply byOffset(ViewMessageById request) {
         MessageRecord message = store.recordAt(request.offset())
-                .filter(record -> !StateTopic.holds(record))
+                .filter(record -> !StateTopic.holds(record) && isRetained(record))
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + request.offset()));
         return Reply.ok(joined(List.of(message)));

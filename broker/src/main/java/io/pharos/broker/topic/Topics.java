@@ -375,9 +375,9 @@ public final class Topics {
         return changes;
     }
 
-    /** Sets a check of all changes by {@link #putAll}, which throws to refuse them. Not part of the public API. */
+    /** Adds a check of all changes by {@link #putAll}, which throws to refuse them. Not part of the public API. */
     public void checkChangesBy(Consumer<List<Change>> check) {
-        featureCheck = check;
+        featureCheck = featureCheck.andThen(check);
     }
 
     private void requireSettled() {

@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -161,6 +162,14 @@ final class PopQueue {
 
     synchronized @Nullable Lease lease(long offset) {
         return leases.find(offset);
+    }
+
+    /** The lowest leased offset whose invisible time ends after a time. */
+    synchronized OptionalLong lowestLease(long visibleAfterMillis) {
+        return leases.stream()
+                .filter(lease -> lease.visibleAt() > visibleAfterMillis)
+                .mapToLong(Lease::offset)
+                .findFirst();
     }
 
     synchronized int leaseCount() {

@@ -25,6 +25,7 @@ import io.pharos.protocol.message.Records;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
+import io.pharos.store.QueueName;
 import io.pharos.store.TagFilter;
 import java.io.IOException;
 import java.time.Duration;
@@ -352,6 +353,11 @@ public final class PopService implements MasterService {
     /** Unacknowledged messages of all groups. */
     public long unacknowledged() {
         return context.state().leaseCount();
+    }
+
+    /** For each queue of these topics, the lowest leased offset whose invisible time ends after the topic's time. */
+    public Map<QueueName, Long> lowestLeases(Map<String, Long> visibleAfterMillis) {
+        return context.state().lowestLeases(visibleAfterMillis);
     }
 
     /** How many messages at or after a consumer offset the group has finished. They are no part of its lag. */

@@ -1,11 +1,13 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.store.QueueName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +48,18 @@ final class PopState {
 
     long leaseCount(GroupTopic key) {
         return of(key).values().stream().mapToLong(PopQueue::leaseCount).sum();
+    }
+
+    Map<QueueName, Long> lowestLeases(Map<String, Long> visibleAfterMillis) {
+        Map<QueueName, Long> lowest = new HashMap<>();
+        queues.forEach((key, byId) -> {
+            Long millis = visibleAfterMillis.get(key.topic());
+            if (millis != null) {
+                byId.forEach((queueId, queue) -> queue.lowestLease(millis)
+                        .ifPresent(offset -> lowest.merge(new QueueName(key.topic(), queueId), offset, Math::min)));
+            }
+        });
+        return lowest;
     }
 
     int queueCount() {

@@ -5,6 +5,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.Map;
@@ -48,6 +49,20 @@ public final class TopicAttributes {
         }
         Map<String, Set<String>> allowed = new TreeMap<>(ATTRIBUTES);
         allowed.put(name, Set.of(window));
+        allowed.put(ReserveTime.ATTRIBUTE, Set.of(reserveTime(topic)));
         return allowed;
+    }
+
+    private static String reserveTime(TopicConfig topic) {
+        String name = ReserveTime.ATTRIBUTE;
+        String hours =
+                topic.attributes().getOrDefault("+" + name, topic.attributes().getOrDefault(name, "-1"));
+        if (ReserveTime.parse(hours).isEmpty()) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic[" + topic.name() + "]: attribute[" + name + "] cannot be [" + Quoted.bounded(hours)
+                            + "]; use a whole number of hours, or -1 for the broker's fileReservedTime");
+        }
+        return hours;
     }
 }

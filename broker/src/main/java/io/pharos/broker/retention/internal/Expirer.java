@@ -1,0 +1,199 @@
+package io.pharos.broker.retention.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.MessageStore;
+import io.pharos.store.QueueName;
+import io.pharos.store.StoreRefused;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On a master, raises the minimum offsets of topics with a retention of their own. {@link #run} belongs to one thread, and blocks. */
+public final class Expirer implements MasterService {
+    private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
+
+    /** A topic is checked this many times within its retention, and at least once an hour. */
+    private static final int CHECKS_PER_RETENTION = 60;
+
+    private static final long MAX_PERIOD_MILLIS = Duration.ofHours(1).toMillis();
+    private static final int MAX_RECORD_BYTES = 32 << 10;
+    private static final int BYTES_PER_QUEUE = 12;
+    private static final int BYTES_PER_TOPIC = 15;
+
+    private final Topics topics;
+    private final RetentionTable table;
+    private final MessageStore store;
+    private final StateWriter log;
+    private final MemoryAccount memory;
+    private final Leases leases;
+    private final Clock clock;
+    private final LogLimiter noise;
+    private final Map<String, Check> checks = new HashMap<>();
+    private final List<RetentionTable.Expiry> pending = new ArrayList<>();
+    private int pendingBytes;
+    private volatile boolean isMaster;
+
+    /** The messages that pop has delivered and that are not acknowledged. */
+    @FunctionalInterface
+    public interface Leases {
+        /** For each queue of these topics, the lowest leased offset whose invisible time ends after the topic's time. */
+        Map<QueueName, Long> lowestVisibleAfter(Map<String, Long> millisByTopic);
+    }
+
+    private record Check(long version, long millis) {}
+
+    public Expirer(
+            Topics topics,
+            RetentionTable table,
+            MessageStore store,
+            StateWriter log,
+            MemoryAccount memory,
+            Leases leases,
+            Clock clock) {
+        this.topics = topics;
+        this.table = table;
+        this.store = store;
+        this.log = log;
+        this.memory = memory;
+        this.leases = leases;
+        this.clock = clock;
+        noise = new LogLimiter(clock, "retention", Duration.ofMinutes(1), 5);
+    }
+
+    @Override
+    public void start() {
+        isMaster = true;
+    }
+
+    @Override
+    public synchronized void stop() {
+        isMaster = false;
+    }
+
+    /** Expires the messages of the topics that are due. */
+    public void run() {
+        if (!isMaster) {
+            checks.clear();
+            return;
+        }
+        checks.keySet().retainAll(table.topics());
+        Map<String, Long> cutoffs = due(clock.wallMillis());
+        if (cutoffs.isEmpty()) {
+            return;
+        }
+        Map<QueueName, Long> leased = leases.lowestVisibleAfter(cutoffs);
+        cutoffs.forEach((topic, cutoffMillis) -> {
+            try {
+                expire(topic, requireNonNull(checks.get(topic)).version, cutoffMillis, leased);
+            } catch (IOException | UncheckedIOException failure) {
+                warn(topic, failure.toString());
+            }
+        });
+        flush();
+    }
+
+    /** The topics to check now, each with the store time before which its messages expire. */
+    private Map<String, Long> due(long nowMillis) {
+        Map<String, Long> cutoffs = new HashMap<>();
+        for (String topic : table.topics()) {
+            RetentionTable.Entry entry = table.get(topic);
+            long retention = ReserveTime.toMillis(entry.hours());
+            Check last = checks.get(topic);
+            boolean isDue = last == null
+                    || last.version != entry.version()
+                    || Math.abs(nowMillis - last.millis)
+                            >= Math.min(MAX_PERIOD_MILLIS, retention / CHECKS_PER_RETENTION);
+            if (isDue
+                    && retention < nowMillis
+                    && RetentionPolicy.isActive(ReserveTime.hoursOf(topics.find(topic)), entry)) {
+                checks.put(topic, new Check(entry.version(), nowMillis));
+                cutoffs.put(topic, nowMillis - retention);
+            }
+        }
+        return cutoffs;
+    }
+
+    private void expire(String topic, long version, long cutoffMillis, Map<QueueName, Long> leased) throws IOException {
+        long begun = store.begun(topic);
+        int queues = queueCount(topic);
+        if (!memory.hasRoomFor(table.growth(topic, queues))) {
+            warn(topic, "the memory budget is exhausted");
+            return;
+        }
+        Map<Integer, Long> offsets = new TreeMap<>();
+        for (int queueId = 0; queueId < queues && isMaster; queueId++) {
+            long min = store.minOffset(topic, queueId);
+            long limit = Math.min(
+                    store.maxOffset(topic, queueId),
+                    leased.getOrDefault(new QueueName(topic, queueId), Long.MAX_VALUE));
+            // The first message decides whether a search is needed.
+            if (min < limit && store.storeTime(topic, queueId, min) < cutoffMillis) {
+                long offset = Math.min(limit, store.offsetByTime(topic, queueId, cutoffMillis, true));
+                if (offset > min) {
+                    offsets.put(queueId, offset);
+                }
+            }
+            boolean isComplete = queueId == queues - 1 || offsets.size() * BYTES_PER_QUEUE >= MAX_RECORD_BYTES;
+            if (isComplete && !offsets.isEmpty() && store.begun(topic) == begun) {
+                add(new RetentionTable.Expiry(topic, version, offsets));
+                offsets = new TreeMap<>();
+            }
+        }
+    }
+
+    /** Includes the queues that a topic had before it was shrunk. */
+    private int queueCount(String topic) {
+        TopicConfig config = topics.find(topic);
+        int count = config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
+        while (store.hasQueue(topic, count)) {
+            count++;
+        }
+        return count;
+    }
+
+    private void add(RetentionTable.Expiry expiry) {
+        pending.add(expiry);
+        pendingBytes += BYTES_PER_TOPIC
+                + expiry.topic().length()
+                + BYTES_PER_QUEUE * expiry.offsets().size();
+        if (pendingBytes >= MAX_RECORD_BYTES) {
+            flush();
+        }
+    }
+
+    /** A record that is lost is made up for by the next check. */
+    private synchronized void flush() {
+        try {
+            if (isMaster && !pending.isEmpty()) {
+                var unused = log.commit(table, RetentionTable.expiryRecord(pending));
+            }
+        } catch (StoreRefused refused) {
+            warn(pending.get(0).topic(), String.valueOf(refused.getMessage()));
+        } finally {
+            pending.clear();
+            pendingBytes = 0;
+        }
+    }
+
+    private void warn(String topic, String reason) {
+        if (noise.allows()) {
+            LOG.warn("expired messages stay readable until the next check topic=[{}] reason=[{}]", topic, reason);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.pharos.broker.retention.internal;
+
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import io.pharos.protocol.route.TopicConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Activates the {@code reserve.time} that a request changes. The record precedes the topic's own, so a failure between the two
+ * leaves a value that is not active and expires nothing.
+ */
+public final class RetentionChanges implements Consumer<List<Topics.Change>> {
+    private final RetentionTable table;
+    private final ChangeLog log;
+    private final MemoryAccount memory;
+
+    public RetentionChanges(RetentionTable table, ChangeLog log, MemoryAccount memory) {
+        this.table = table;
+        this.log = log;
+        this.memory = memory;
+    }
+
+    @Override
+    public void accept(List<Topics.Change> changes) {
+        Map<String, Long> changed = new TreeMap<>();
+        long growth = 0;
+        for (Topics.Change change : changes) {
+            TopicConfig after = change.after();
+            long hours = ReserveTime.hoursOf(after);
+            if (after != null && hours != ReserveTime.hoursOf(change.before())) {
+                changed.put(after.name(), hours);
+                growth += hours == ReserveTime.DEFAULT ? 0 : table.growth(after.name(), after.writeQueues());
+            }
+        }
+        if (changed.isEmpty()) {
+            return;
+        }
+        memory.require(growth, ResponseCode.SYSTEM_ERROR, ReserveTime.ATTRIBUTE + " not set");
+        try {
+            log.commit(RetentionTable.setRecord(changed));
+        } catch (IOException failure) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, ReserveTime.ATTRIBUTE + " not set: " + failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.pharos.broker.retention.internal.feature;
+
+import io.pharos.base.EventLoop;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.retention.internal.Expirer;
+import io.pharos.broker.retention.internal.RetentionChanges;
+import io.pharos.broker.retention.internal.RetentionPolicy;
+import io.pharos.broker.retention.internal.RetentionTable;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.frame.Quoted;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Retention per topic, by the attribute {@code reserve.time}. */
+public final class RetentionFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionFeature.class);
+    private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final int MAX_LOGGED_TOPICS = 20;
+
+    private final StorageFeature storage;
+    private final Topics topics;
+    private final RetentionTable table = new RetentionTable();
+    private final MemoryAccount memory;
+    private final RetentionPolicy policy;
+    private final Expirer expirer;
+    private volatile Expirer.Leases leases = cutoffs -> Map.of();
+    private volatile @Nullable EventLoop thread;
+
+    public RetentionFeature(FeatureContext context, StorageFeature storage, Topics topics) {
+        this.storage = storage;
+        this.topics = topics;
+        memory = context.memory().open("retention", MemoryBudget.Kind.STORED, 1).countBy(table::bytes);
+        policy = new RetentionPolicy(
+                topics, table, () -> context.config().live().retention().keep().toMillis(), false);
+        // The state log pins the whole commit log until it is restored, so nothing was deleted before this.
+        storage.store().expireBy(policy);
+        expirer = new Expirer(
+                topics,
+                table,
+                storage.store(),
+                storage.state(),
+                memory,
+                cutoffs -> leases.lowestVisibleAfter(cutoffs),
+                context.clock());
+    }
+
+    /** Keeps the messages that pop still retries. */
+    public void keepLeased(Expirer.Leases pops) {
+        leases = pops;
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(table);
+        broker.masterService(expirer);
+        topics.checkChangesBy(new RetentionChanges(table, storage.state().changesOf(table), memory));
+        broker.onStart(this::start);
+        broker.onStop(StopStage.FINISH, report -> {
+            expirer.stop();
+            Optional.ofNullable(thread).ifPresent(EventLoop::close);
+        });
+    }
+
+    private void start() {
+        List<String> inherited = policy.inherited();
+        if (!inherited.isEmpty()) {
+            LOG.warn(
+                    "reserve.time from Apache RocketMQ can keep messages longer than fileReservedTime, but expires none"
+                            + " earlier until 'pharos topic update --retention' sets it count=[{}] topics=[{}]",
+                    inherited.size(),
+                    inherited.stream()
+                            .limit(MAX_LOGGED_TOPICS)
+                            .map(Quoted::bounded)
+                            .collect(Collectors.joining(",")));
+        }
+        EventLoop started = new EventLoop("retention");
+        thread = started;
+        var unused = started.every(PERIOD, expirer::run);
+    }
+
+    public RetentionPolicy policy() {
+        return policy;
+    }
+
+    /** A topic's retention; {@link Long#MAX_VALUE} if it has no end. */
+    public long retentionMillis(String topic) {
+        return policy.retentionMillis(topic);
+    }
+}
