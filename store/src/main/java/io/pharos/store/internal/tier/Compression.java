@@ -1,0 +1,19 @@
+package io.pharos.store.internal.tier;
+
+import com.github.luben.zstd.Zstd;
+
+/** Zstandard frames that state their content's size. */
+public final class Compression {
+    private static final int LEVEL = 3;
+
+    private Compression() {}
+
+    public static byte[] compress(byte[] bytes) {
+        return Zstd.compress(bytes, LEVEL);
+    }
+
+    /** The frame must have passed a checksum, because it decides how much is allocated. */
+    public static byte[] expand(byte[] frame) {
+        return Zstd.decompress(frame, Math.toIntExact(Zstd.getFrameContentSize(frame)));
+    }
+}

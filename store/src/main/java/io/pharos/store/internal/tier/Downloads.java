@@ -1,0 +1,110 @@
+package io.pharos.store.internal.tier;
+
+import io.pharos.store.internal.object.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Downloads blocks on threads of its own, once for all readers that want them. A reader waits only briefly, so that a slow
+ * bucket does not take the threads that read the local disk. The download continues, and the reader's retry finds it.
+ */
+final class Downloads implements AutoCloseable {
+    private static final int THREADS = 8;
+    private static final int MAX_WAITING = 256;
+    private static final int ENTRY_BYTES = 200;
+    private static final long WAIT_MILLIS = 2_000;
+    private static final long WAIT_WHILE_SLOW_MILLIS = 50;
+
+    private final ObjectStore objects;
+    private final ThreadPoolExecutor threads = pool("tier-download", THREADS, MAX_WAITING);
+    private final WeightedCache<Place, CompletableFuture<byte[]>> ranges;
+
+    /** The last download that a reader gave up on. */
+    private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
+
+    /** Identifies a block, or a pack's whole index. */
+    record Place(PackName pack, long position, int length) {
+        Place(Pack pack, Block block) {
+            this(pack.name(), block.position(), block.length());
+        }
+    }
+
+    Downloads(ObjectStore objects, long cacheBytes) {
+        this.objects = objects;
+        ranges = new WeightedCache<>(cacheBytes);
+    }
+
+    static ThreadPoolExecutor pool(String name, int size, int capacity) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(capacity), task -> {
+                    Thread thread = new Thread(task, name);
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** The unchecked bytes of the first of some adjacent blocks. If it must be downloaded, the others come with it. */
+    byte[] get(Pack pack, List<Block> blocks) throws IOException {
+        CompletableFuture<byte[]> download = start(pack, blocks);
+        try {
+            return download.get(overdue.isDone() ? WAIT_MILLIS : WAIT_WHILE_SLOW_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failure) {
+            throw new IOException("reading " + pack.key() + " failed: " + failure.getCause(), failure.getCause());
+        } catch (TimeoutException slow) {
+            overdue = overdue.isDone() ? download : overdue;
+            throw new IOException(objects.url() + " is slow to return " + pack.key() + "; try again", slow);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while reading " + pack.key(), stop);
+        }
+    }
+
+    /** As {@link #get}, without waiting. */
+    synchronized CompletableFuture<byte[]> start(Pack pack, List<Block> blocks) {
+        CompletableFuture<byte[]> known = ranges.get(new Place(pack, blocks.get(0)));
+        if (known != null && !known.isCompletedExceptionally()) {
+            return known;
+        }
+        long from = blocks.get(0).position();
+        int length = (int) (blocks.get(blocks.size() - 1).end() - from);
+        CompletableFuture<byte[]> range = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                try {
+                    range.complete(objects.get(pack.key(), from, length));
+                } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+                    range.completeExceptionally(failure);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(new IOException("too many downloads are waiting; try again"));
+        }
+        List<CompletableFuture<byte[]>> parts = blocks.stream()
+                .map(block -> range.thenApply(bytes -> block.slice(bytes, from)))
+                .toList();
+        for (int i = blocks.size() - 1; i >= 0; i--) {
+            ranges.put(
+                    new Place(pack, blocks.get(i)), parts.get(i), blocks.get(i).length() + ENTRY_BYTES);
+        }
+        return parts.get(0);
+    }
+
+    /** The next reader downloads the block again. */
+    void forget(Pack pack, Block block) {
+        ranges.remove(new Place(pack, block));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

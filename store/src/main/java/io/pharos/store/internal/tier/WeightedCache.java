@@ -1,0 +1,40 @@
+package io.pharos.store.internal.tier;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Evicts the least recently used values beyond a total weight, but never the newest one. Thread-safe. */
+final class WeightedCache<K, V> {
+    private final long capacity;
+    private final Map<K, Weighted<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private long weight;
+
+    private record Weighted<V>(V value, long weight) {}
+
+    WeightedCache(long capacity) {
+        this.capacity = capacity;
+    }
+
+    synchronized @Nullable V get(K key) {
+        Weighted<V> entry = entries.get(key);
+        return entry == null ? null : entry.value;
+    }
+
+    synchronized void put(K key, V value, long valueWeight) {
+        remove(key);
+        entries.put(key, new Weighted<>(value, valueWeight));
+        weight += valueWeight;
+        Iterator<Weighted<V>> oldest = entries.values().iterator();
+        while (weight > capacity && entries.size() > 1) {
+            weight -= oldest.next().weight;
+            oldest.remove();
+        }
+    }
+
+    synchronized void remove(K key) {
+        Weighted<V> entry = entries.remove(key);
+        weight -= entry == null ? 0 : entry.weight;
+    }
+}

@@ -1,0 +1,5 @@
+/** The second storage tier: packs in an object store, their catalog, and reads from them. */
+@NullMarked
+package io.pharos.store.internal.tier;
+
+import org.jspecify.annotations.NullMarked;
