@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.log.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -99,6 +100,14 @@ public final class Found {
     /** Whether the last record is in this segment, which is therefore retained. */
     boolean holds(Segment segment) {
         return !held.isEmpty() && held.get(held.size() - 1) == segment;
+    }
+
+    /** Adds a record that is on the heap. */
+    void add(MessageRecord record) {
+        buffers.add(record.bytes());
+        lastPhysical = record.physicalOffset();
+        bytes += record.size();
+        messages++;
     }
 
     /** Adds a record; adjacent records share one buffer. The caller has retained the segment unless this {@link #holds} it. */

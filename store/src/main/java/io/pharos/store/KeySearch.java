@@ -2,10 +2,14 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
  * Looks at the messages that an index proposes for one key: a hash says little, the record decides. Not thread-safe.
@@ -81,9 +85,38 @@ final class KeySearch implements LongPredicate {
                 || (keys != null && List.of(keys.split(" ", -1)).contains(query.key()));
     }
 
-    /** In the order of the log. */
+    /** Continues in the second tier. During an outage, a search that has local matches returns those. */
+    private void searchTier() {
+        TierReads tier = reader.tier();
+        long logStart = reader.logStart();
+        if (tier == null || logStart <= from || !wantsMore()) {
+            return;
+        }
+        Set<Long> known = found.stream().map(MessageRecord::physicalOffset).collect(Collectors.toSet());
+        try {
+            tier.reader()
+                    .findByKey(
+                            query.topic(),
+                            query.hash(),
+                            query.fromMillis(),
+                            query.toMillis(),
+                            logStart,
+                            record -> known.contains(record.physicalOffset()) || (take(record) && wantsMore()));
+        } catch (IOException outage) {
+            if (known.isEmpty()) {
+                throw new UncheckedIOException(outage);
+            }
+        }
+    }
+
+    private boolean wantsMore() {
+        return found.size() < query.most() && bytes <= MOST_BYTES;
+    }
+
+    /** Ends the search. The result is in the order of the log. */
     List<MessageRecord> found() {
-        Collections.reverse(found);
+        searchTier();
+        found.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
         return List.copyOf(found);
     }
 }

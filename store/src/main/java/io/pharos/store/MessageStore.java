@@ -17,6 +17,7 @@ import io.pharos.store.internal.queue.TopicExpiry;
 import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.store.internal.replica.AckPolicy;
 import io.pharos.store.internal.replica.ReplicaLog;
+import io.pharos.store.internal.tier.LocalTier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -227,6 +228,11 @@ public final class MessageStore implements AutoCloseable {
         return replica;
     }
 
+    /** What a second tier needs. Not part of the public API. */
+    public LocalTier localTier() {
+        return new StoreTiering(log, queues, reader, retention);
+    }
+
     /** Records that had to be read to open the folder, because the last checkpoint did not vouch for them. */
     public long recordsRead() {
         return opened.records();
@@ -390,10 +396,7 @@ public final class MessageStore implements AutoCloseable {
         return reader.copyOf(physicalOffset);
     }
 
-    /**
-     * Offset of the log at which a topic began anew: messages before it, those that wait to come to it too, belong to a deleted
-     * one of the name. 0 when none was deleted.
-     */
+    /** The log offset before which messages, waiting ones too, belong to a deleted topic of this name; 0 for none. */
     public long begun(String topic) {
         return queues.begun(topic);
     }
@@ -514,10 +517,7 @@ public final class MessageStore implements AutoCloseable {
         return queue == null ? List.of() : reader.entries(queue, from, most);
     }
 
-    /**
-     * Has a topic begin anew that may have no queue yet, but messages that wait to come to it. To be followed by
-     * {@link #deleteQueues}, which brings it to the disk.
-     */
+    /** Discards the messages that wait for a topic, which may have no queue yet. {@link #deleteQueues} then persists this. */
     public void beginAnew(String topic) {
         queues.beginAnew(topic);
     }

@@ -29,6 +29,7 @@ final class QueueReader {
     private final Queues queues;
     private volatile ReadLimits limits;
     private volatile long memoryBytes;
+    private volatile @Nullable TierReads tier;
     private volatile TopicExpiry expiry = TopicExpiry.NONE;
     private final DamagedMessages damaged = new DamagedMessages();
     private final CorruptRecords corrupt;
@@ -66,7 +67,29 @@ final class QueueReader {
 
     /** Offset of the first message that is still there. */
     long min(ConsumeQueue queue) throws IOException {
-        return unexpired(queue, queue.min(log.start()));
+        return minOfBothTiers(queue, queue.min(log.start()));
+    }
+
+    private long minOfBothTiers(ConsumeQueue queue, long localMin) {
+        TierReads second = tier;
+        return unexpired(
+                queue,
+                second == null ? localMin : Math.min(localMin, second.reader().minOffset(queue.name())));
+    }
+
+    void attach(TierReads second) {
+        tier = second;
+    }
+
+    /** Null unless a second tier is in use. */
+    @Nullable
+    TierReads tier() {
+        TierReads second = tier;
+        return second != null && second.reader().isInUse() ? second : null;
+    }
+
+    long logStart() {
+        return log.start();
     }
 
     void expireBy(TopicExpiry topics) {
@@ -105,12 +128,13 @@ final class QueueReader {
         if (queue == null) {
             return new Found(Found.Status.NO_MATCHED_LOGIC_QUEUE, 0, 0, 0);
         }
+        long logStart = log.start();
         // Messages that were deleted a moment ago are not in memory: who asks for them is told by the disk's reader.
-        long min = patient ? min(queue) : queue.lastMin();
-        if (min < 0) {
+        long localMin = patient ? queue.min(log.start()) : queue.lastMin();
+        if (localMin < 0) {
             return null;
         }
-        min = unexpired(queue, min);
+        long min = minOfBothTiers(queue, localMin);
         long max = queue.readable();
         if (max == 0) {
             return new Found(Found.Status.NO_MESSAGE_IN_QUEUE, 0, min, max);
@@ -123,17 +147,31 @@ final class QueueReader {
                     ? new Found(Found.Status.OFFSET_OVERFLOW_ONE, offset, min, max)
                     : new Found(Found.Status.OFFSET_OVERFLOW_BADLY, max, min, max);
         }
-        if (!patient && offset < queue.endAtStart()) {
+        if (!patient && offset < Math.max(localMin, queue.endAtStart())) {
             // Its entry may be on the disk alone, as its message is.
             return null;
         }
         Found found = new Found(Found.Status.FOUND, offset, min, max);
+        TierReads second = tier;
+        if (second != null && offset < localMin) {
+            int messages =
+                    most == MessageStore.NO_COUNT_LIMIT ? Integer.MAX_VALUE : Math.min(most, limits.memoryMessages());
+            return second.read(
+                    queue.name(), found, localMin, messages, Math.min(mostBytes, limits.memoryBytes()), filter);
+        }
+        Found collected;
         try {
-            return collect(queue, found, most, mostBytes, filter, patient);
+            collected = collect(queue, found, most, mostBytes, filter, patient);
         } catch (IOException | RuntimeException | Error failure) {
             found.release();
             throw failure;
         }
+        if (collected != null && log.start() != logStart && tier() != null) {
+            // The messages of a segment that was deleted meanwhile were skipped, although the second tier has them.
+            collected.release();
+            return read(topic, queueId, offset, most, mostBytes, filter, patient);
+        }
+        return collected;
     }
 
     private @Nullable Found collect(
@@ -241,6 +279,14 @@ final class QueueReader {
 
     /** Store time of the message at an offset, milliseconds since 1970; -1 when there is none. */
     long storeMillis(ConsumeQueue queue, long offset) throws IOException {
+        long local = localStoreMillis(queue, offset);
+        TierReads second = local < 0 ? tier() : null;
+        return second != null && offset >= min(queue) && offset < queue.min(log.start())
+                ? second.storeMillis(queue.name(), offset)
+                : local;
+    }
+
+    private long localStoreMillis(ConsumeQueue queue, long offset) throws IOException {
         if (offset < queue.first() || offset >= queue.next()) {
             return -1;
         }
@@ -261,7 +307,7 @@ final class QueueReader {
 
     /** Entries as the queue has them, those that stand for no message left out. */
     List<QueueEntry> entries(ConsumeQueue queue, long from, int most) throws IOException {
-        long start = Math.max(from, min(queue));
+        long start = Math.max(from, unexpired(queue, queue.min(log.start())));
         long end = Math.min(queue.readable(), start + Math.min(most, limits.scannedEntries()));
         List<QueueEntry> found = new ArrayList<>();
         if (start >= end) {
@@ -293,6 +339,12 @@ final class QueueReader {
 
     /** A copy of an intact record. Fails as {@link #withRecord}, and while a corrupt one waits for its repair. */
     Optional<MessageRecord> copyOf(long physical) {
+        Optional<MessageRecord> local = localCopyOf(physical);
+        TierReads second = local.isEmpty() && physical >= 0 && physical < log.start() ? tier() : null;
+        return second == null ? local : second.copyOf(physical);
+    }
+
+    private Optional<MessageRecord> localCopyOf(long physical) {
         return withRecord(
                 physical,
                 record -> {
@@ -347,13 +399,18 @@ final class QueueReader {
 
     /** First offset whose message was stored at or after a time; the queue's next offset when all are older. */
     long firstSince(ConsumeQueue queue, long millis) throws IOException {
+        long logStart;
         long from;
         long found;
         do {
-            from = min(queue);
+            logStart = log.start();
+            from = unexpired(queue, queue.min(logStart));
             found = QueueSearch.search(queue, from, queue.readable(), millis, this::storeMillis);
-        } while (from < queue.first());
-        return found;
+        } while (from < queue.first() || logStart != log.start());
+        TierReads second = found == from ? tier() : null;
+        long min = min(queue);
+        long tiered = second == null || min >= from ? -1 : second.reader().firstSince(queue.name(), min, millis);
+        return tiered < 0 ? found : Math.min(found, tiered);
     }
 
     private long storeMillis(Entries entries, int i) throws IOException {

@@ -92,6 +92,8 @@ final class Retention {
 
     private volatile RetentionSettings settings;
     private volatile TopicExpiry expiry = TopicExpiry.NONE;
+    private volatile LongSupplier uploadedTo = () -> Long.MAX_VALUE;
+    private volatile long localBytes;
     private volatile int percent = -1;
     private volatile boolean requested;
 
@@ -150,6 +152,17 @@ final class Retention {
         pins.add(offset);
     }
 
+    /** As {@link io.pharos.store.internal.tier.LocalTier#attach}. */
+    void tier(LongSupplier uploaded, long maxLocalBytes) {
+        pin(uploaded);
+        uploadedTo = uploaded;
+        localBytes = maxLocalBytes;
+    }
+
+    private boolean isTiered() {
+        return uploadedTo.getAsLong() != Long.MAX_VALUE;
+    }
+
     /** How full the fuller of the disks is, in percent; -1 when that is not known. */
     int diskPercent() {
         return percent;
@@ -165,12 +178,12 @@ final class Retention {
 
     /** Whether records before the log's start may be unexpired. Thread-safe. */
     boolean lacksUnexpired() {
-        return log.start() > 0 && firstMillis > expiredBeforeMillis();
+        return !isTiered() && log.start() > 0 && firstMillis > expiredBeforeMillis();
     }
 
-    /** Whether the log's newest record has expired. Thread-safe. */
+    /** Whether the log's newest record has expired, or a second tier keeps the group's old records. Thread-safe. */
     boolean isExpired() {
-        return writer.mark().storeMillis() <= expiredBeforeMillis();
+        return isTiered() || writer.mark().storeMillis() <= expiredBeforeMillis();
     }
 
     /** Thread-safe. */
@@ -216,7 +229,7 @@ final class Retention {
             writer.refuse(new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
                     "the disk of " + store.root() + " is " + percent + " % full and sends are rejected above "
-                            + settings.fullPercent() + " %; free disk space or lower fileReservedTime; at "
+                            + settings.fullPercent() + " %; " + remedy() + "; at "
                             + settings.forcePercent() + " % sends resume automatically"));
         } else {
             writer.refuse(null);
@@ -229,6 +242,12 @@ final class Retention {
                     store.root(),
                     percent);
         }
+    }
+
+    private String remedy() {
+        return uploadedTo.getAsLong() < log.start() + log.segmentBytes()
+                ? "messages stay until they are uploaded, so check tieredStoreUrl with pharos storage status, or free disk space"
+                : "free disk space or lower fileReservedTime";
     }
 
     /**
@@ -302,6 +321,9 @@ final class Retention {
         String why = expired && due
                 ? "retention time expired"
                 : isForced(segments) ? "the disk is " + percent + " % full" : "";
+        if (why.isEmpty() && localBytes > 0 && isTiered() && log.end() - log.start() > localBytes) {
+            why = "the second tier has it, and the log exceeds tieredLocalBytes";
+        }
         if (why.isEmpty()) {
             requested &= expired;
             return null;
@@ -354,7 +376,7 @@ final class Retention {
     /** Whether messages go before their time: only when what fills the disk is theirs. */
     private boolean isForced(Segment[] segments) {
         DiskSpace.Use now = use;
-        return settings.force()
+        return (settings.force() || isTiered())
                 && now != null
                 && leaving.isEmpty()
                 && displaced.isEmpty()

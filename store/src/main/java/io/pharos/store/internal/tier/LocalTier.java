@@ -1,0 +1,26 @@
+package io.pharos.store.internal.tier;
+
+import io.pharos.store.internal.queue.QueueKey;
+import java.io.IOException;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** What the second tier needs from the local store. Thread-safe; calls may wait for the disk. */
+public interface LocalTier {
+    /**
+     * Extends all reads to a second tier.
+     *
+     * @param uploadedTo the log offset before which segments may be deleted; {@link Long#MAX_VALUE} while no tier is in use
+     * @param localBytes how much of the log stays once it is uploaded; 0 for as much as retention keeps
+     */
+    void attach(TierReader tier, LongSupplier uploadedTo, long localBytes);
+
+    /** Reports a corrupt record. Throws while it waits for a repair from another replica. */
+    void reportCorrupt(long logOffset) throws IOException;
+
+    /** The offset of a queue's first local message; 0 if there is no such queue. */
+    long localMin(QueueKey queue) throws IOException;
+
+    /** Each queue's next offset at an offset of the log, by topic and queue id. Reads every queue. */
+    Map<String, Map<Integer, Long>> queueEndsAt(long logOffset) throws IOException;
+}

@@ -1,0 +1,276 @@
+package io.pharos.store.internal.tier;
+
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.internal.queue.QueueKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads messages from the second tier. An empty result means that the catalog has no such message: an outage or a wrong
+ * checksum is always an {@link IOException}. Thread-safe. Only {@link #isInUse} and {@link #minOffset} never block.
+ */
+public final class TierReader implements AutoCloseable {
+    /** A key query searches the newest packs of its topic and time range, up to this many. */
+    public static final int MAX_KEY_PACKS = 1_024;
+
+    private static final int MAX_CURSORS = 8_192;
+    private static final int PREFETCHED_PACKS = 2;
+    private static final int PREFETCH_THREADS = 4;
+
+    private final Supplier<Catalog> catalog;
+    private final @Nullable PackReader packs;
+    private final ThreadPoolExecutor prefetching = Downloads.pool("tier-prefetch", PREFETCH_THREADS, 64);
+    private final LongAdder failures = new LongAdder();
+
+    /** For a queue and the offset at which a read has ended, the start of the window in which it ended. */
+    private final WeightedCache<Cursor, Long> cursors = new WeightedCache<>(MAX_CURSORS);
+
+    private record Cursor(QueueKey queue, long offset) {}
+
+    private interface Reading<T> {
+        T from(PackReader reader) throws IOException;
+    }
+
+    /** Creates a reader; without {@code packs}, every read of a tiered message fails. */
+    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs) {
+        this.catalog = catalog;
+        this.packs = packs;
+    }
+
+    public boolean isInUse() {
+        return catalog.get().identity() != null;
+    }
+
+    /** Reads that have failed since the start. */
+    public long failures() {
+        return failures.sum();
+    }
+
+    /** A queue's first offset in the tier; {@link Long#MAX_VALUE} if the tier never had the queue. */
+    public long minOffset(QueueKey queue) {
+        Catalog.Extent extent = catalog.get().extent(queue);
+        return extent == null ? Long.MAX_VALUE : extent.first();
+    }
+
+    /** The next messages of a queue from an offset on: those of one block. They are shared, and must not be changed. */
+    public List<MessageRecord> read(QueueKey queue, long offset) throws IOException {
+        return read(queue, offset, true);
+    }
+
+    /** As {@link #read} for a single message, without reading ahead; null if there is none. */
+    public @Nullable MessageRecord messageAt(QueueKey queue, long offset) throws IOException {
+        List<MessageRecord> records = read(queue, offset, false);
+        return records.isEmpty() || records.get(0).queueOffset() != offset ? null : records.get(0);
+    }
+
+    private List<MessageRecord> read(QueueKey queue, long offset, boolean ahead) throws IOException {
+        Catalog now = catalog.get();
+        Catalog.Extent extent = now.extent(queue);
+        if (extent == null) {
+            return List.of();
+        }
+        return counted(reader -> {
+            RunSearch search = new RunSearch(reader, now.packs(), queue, extent);
+            Long resumeAt = offset <= extent.first() ? Long.valueOf(0) : cursors.get(new Cursor(queue, offset));
+            RunSearch.Hit hit = resumeAt == null ? search.byOffset(offset) : search.scanFrom(resumeAt, offset);
+            if (hit == null) {
+                return List.of();
+            }
+            if (ahead && offset <= hit.runs().get(0).first()) {
+                prefetch(() -> readAhead(reader, search, hit));
+            }
+            List<MessageRecord> records = recordsOf(reader, queue, hit, ahead ? hit.lastBlock() : 0);
+            return records.subList(firstFrom(records, offset), records.size());
+        });
+    }
+
+    /** Notes where the next read of a queue is likely to start, so that it needs no search. */
+    public void expectRead(QueueKey queue, long offset, MessageRecord previous) {
+        cursors.put(new Cursor(queue, offset), previous.physicalOffset(), 1);
+    }
+
+    private static int firstFrom(List<MessageRecord> records, long offset) {
+        int index = 0;
+        while (index < records.size() && records.get(index).queueOffset() < offset) {
+            index++;
+        }
+        return index;
+    }
+
+    private static List<MessageRecord> recordsOf(PackReader reader, QueueKey queue, RunSearch.Hit hit, int lastWanted)
+            throws IOException {
+        List<MessageRecord> block = reader.records(hit.pack(), hit.run().block(), lastWanted);
+        for (int from = 0; from < block.size(); from++) {
+            MessageRecord first = block.get(from);
+            if (first.queueOffset() == hit.run().first() && queueOf(first).equals(queue)) {
+                int to = from;
+                for (int bytes = 0; bytes < hit.run().bytes(); to++) {
+                    bytes += block.get(to).size();
+                }
+                return block.subList(from, to);
+            }
+        }
+        throw new IOException(
+                "the object " + hit.pack().key() + " lacks messages of " + queue + " that its index lists");
+    }
+
+    private static QueueKey queueOf(MessageRecord record) {
+        return new QueueKey(record.topic(), SysFlag.isQueued(record.sysFlag()) ? record.queueId() : Window.NO_QUEUE);
+    }
+
+    private static void readAhead(PackReader reader, RunSearch search, RunSearch.Hit current) throws IOException {
+        RunSearch.Hit next = current;
+        for (int i = 0; i < PREFETCHED_PACKS && next != null; i++) {
+            next = search.scanFrom(next.pack().to(), next.end());
+            if (next != null) {
+                reader.prefetch(next.pack(), next.run().block(), next.lastBlock());
+            }
+        }
+    }
+
+    private interface Prefetch {
+        void run() throws IOException;
+    }
+
+    private void prefetch(Prefetch task) {
+        try {
+            prefetching.execute(() -> {
+                try {
+                    task.run();
+                } catch (IOException ignored) {
+                    // The read that needs these blocks fails too, and reports it.
+                }
+            });
+        } catch (RejectedExecutionException ignored) {
+            // The blocks are downloaded when they are read.
+        }
+    }
+
+    /** The first offset from {@code min} on whose message was stored at or after a time; -1 if the tier has none. */
+    public long firstSince(QueueKey queue, long min, long millis) throws IOException {
+        Catalog now = catalog.get();
+        Catalog.Extent extent = now.extent(queue);
+        if (extent == null) {
+            return -1;
+        }
+        return counted(reader -> {
+            RunSearch.Hit hit = new RunSearch(reader, now.packs(), queue, extent).byTime(min, millis);
+            if (hit == null) {
+                return -1L;
+            }
+            if (hit.pack().firstMillis() >= millis) {
+                return Math.max(min, hit.run().first());
+            }
+            return recordsOf(reader, queue, hit, 0).stream()
+                    .filter(record -> record.queueOffset() >= min && record.storeMillis() >= millis)
+                    .map(MessageRecord::queueOffset)
+                    .findFirst()
+                    .orElse(hit.run().end());
+        });
+    }
+
+    /** The record at a log offset; null if there is none, or it has expired. It is shared, and must not be changed. */
+    public @Nullable MessageRecord recordAt(long logOffset) throws IOException {
+        Catalog now = catalog.get();
+        List<Pack> all = now.packs();
+        for (int i = RunSearch.firstEndingAfter(all, logOffset);
+                i < all.size() && all.get(i).from() <= logOffset;
+                i++) {
+            Pack pack = all.get(i);
+            List<MessageRecord> candidates = counted(reader -> recordsIn(
+                    reader, pack, reader.lookUp(pack, reader.index(pack).positions(), (int)
+                            (logOffset - pack.from()))));
+            for (MessageRecord record : candidates) {
+                if (record.physicalOffset() == logOffset) {
+                    return isLive(now, pack, record) ? record : null;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static List<MessageRecord> recordsIn(PackReader reader, Pack pack, Set<Integer> blocks) throws IOException {
+        List<MessageRecord> records = new ArrayList<>();
+        for (int block : blocks) {
+            records.addAll(reader.records(pack, block, block));
+        }
+        return records;
+    }
+
+    private boolean isLive(Catalog now, Pack pack, MessageRecord record) {
+        QueueKey queue = queueOf(record);
+        return now.isVisible(queue, pack)
+                && (queue.queueId() == Window.NO_QUEUE || record.queueOffset() >= minOffset(queue));
+    }
+
+    /**
+     * Proposes the records that may have a key: packs from the newest to the oldest, and each block's records backward.
+     *
+     * @param before only records before this log offset
+     * @param wantsMore receives a record, which it must copy to keep
+     */
+    public void findByKey(
+            String topic, int hash, long fromMillis, long toMillis, long before, Predicate<MessageRecord> wantsMore)
+            throws IOException {
+        Catalog now = catalog.get();
+        List<Pack> all = now.packs();
+        List<Pack> searched = new ArrayList<>();
+        for (int i = all.size() - 1; i >= 0 && searched.size() < MAX_KEY_PACKS; i--) {
+            Pack pack = all.get(i);
+            if (pack.from() < before
+                    && pack.mayHold(topic)
+                    && pack.lastMillis() >= fromMillis
+                    && pack.firstMillis() <= toMillis) {
+                searched.add(pack);
+            }
+        }
+        for (int i = 0; i < searched.size(); i++) {
+            Pack pack = searched.get(i);
+            Pack later = searched.get(Math.min(searched.size() - 1, i + 2 * PREFETCH_THREADS));
+            boolean continues = counted(reader -> {
+                prefetch(() -> reader.prefetchKey(later, hash));
+                for (int block :
+                        reader.lookUp(pack, reader.index(pack).keys(), hash).descendingSet()) {
+                    List<MessageRecord> records = reader.records(pack, block, block);
+                    for (int at = records.size() - 1; at >= 0; at--) {
+                        MessageRecord record = records.get(at);
+                        if (record.physicalOffset() < before && isLive(now, pack, record) && !wantsMore.test(record)) {
+                            return false;
+                        }
+                    }
+                }
+                return true;
+            });
+            if (!continues) {
+                return;
+            }
+        }
+    }
+
+    private <T> T counted(Reading<T> reading) throws IOException {
+        try {
+            if (packs == null) {
+                throw new IOException(
+                        "the messages are in the second tier, and this broker has no tieredStoreUrl; set it as on the other replicas");
+            }
+            return reading.from(packs);
+        } catch (IOException failure) {
+            failures.increment();
+            throw failure;
+        }
+    }
+
+    @Override
+    public void close() {
+        prefetching.shutdownNow();
+    }
+}
