@@ -6,6 +6,7 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
+import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.controller.internal.ControllerKeys;
 import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.server.config.ConfigKey;
@@ -36,6 +37,7 @@ class KeyTablesTest {
     void keysOfFeaturesAreDocumented() throws IOException {
         assertThat(documented("Replication keys")).containsExactlyElementsOf(rows(ReplicationKeys.ALL));
         assertThat(documented("Access control keys")).containsExactlyElementsOf(rows(AccessKeys.ALL));
+        assertThat(documented("Tiered storage keys")).containsExactlyElementsOf(rows(TierKeys.ALL));
         assertThat(documented("S3 keys")).containsExactlyElementsOf(rows(S3Keys.ALL));
         assertThat(documented("Controller keys")).containsExactlyElementsOf(rows(ControllerKeys.ALL));
     }

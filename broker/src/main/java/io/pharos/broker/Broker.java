@@ -42,6 +42,7 @@ import io.pharos.broker.settings.internal.feature.SettingsFeature;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.stats.internal.feature.StatisticsFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.broker.timer.internal.feature.TimersFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.feature.TopicsFeature;
@@ -156,6 +157,7 @@ public final class Broker implements AutoCloseable {
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
         var retention = features.add(new RetentionFeature(context, storage, topics));
+        features.add(new TierFeature(context, storage, retention::retentionMillis));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
         var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));

@@ -3,6 +3,7 @@ package io.pharos.broker.config;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
+import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
@@ -36,7 +37,7 @@ public final class BrokerConfigReader {
     private static final KeyCatalog KEYS = KeyCatalog.of(
             "broker",
             BrokerKeys.class,
-            Stream.of(ReplicationKeys.ALL, AccessKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
+            Stream.of(ReplicationKeys.ALL, TierKeys.ALL, AccessKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
                     .<ConfigKey<?>>flatMap(List::stream)
                     .toList());
 
@@ -242,6 +243,7 @@ public final class BrokerConfigReader {
     private static List<String> problems(Settings config) {
         List<String> problems = new ArrayList<>(OriginalKeys.refused(config));
         checkNames(config, problems);
+        problems.addAll(TierKeys.problems(config));
         problems.addAll(ReplicationKeys.problems(config, config.get(BrokerKeys.BROKER_ROLE)));
         problems.addAll(AccessKeys.problems(config));
         checkAnswerTime(config, problems);

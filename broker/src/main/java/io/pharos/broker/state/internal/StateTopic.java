@@ -6,6 +6,13 @@ import io.pharos.protocol.message.MessageRecord;
 public final class StateTopic {
     private StateTopic() {}
 
+    /** Whether a record is an intact state record of a component. */
+    public static boolean isOf(StateComponent component, MessageRecord record) {
+        return StateRecord.is(record, record.topic())
+                && record.bodyIsIntact()
+                && StateRecord.decode(record).component().equals(component.name());
+    }
+
     public static boolean holds(MessageRecord record) {
         return record.topic().equals(StateRecord.TOPIC);
     }

@@ -25,6 +25,7 @@ import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
+import io.pharos.broker.tier.internal.PendingRestore;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.frame.Reply;
@@ -90,6 +91,7 @@ public final class StorageFeature implements Feature {
             throws IOException {
         StoreSettings settings = StoreSetup.of(config);
         ReadLimits limits = StoreSetup.limits(config);
+        PendingRestore.prepareLog(settings, clock);
         if (config.get(ReplicationKeys.CONTROLLER_MODE)) {
             return MessageStore.openUnconfirmed(
                     settings, live.retention(), limits, StoreSetup.pageCacheBytes(config), clock, arrivals);
@@ -127,6 +129,7 @@ public final class StorageFeature implements Feature {
             // Last, so that scheduled work starts after the services that it calls.
             role.register(scheduler);
             state.start();
+            PendingRestore.install(store, state);
         });
         broker.onStart(() -> snapshots.every(SNAPSHOT_CHECK, this::writeSnapshots));
         broker.onStop(StopStage.FINISH, this::closeState);

@@ -1,0 +1,158 @@
+package io.pharos.broker.tier.internal;
+
+import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.CorruptPackException;
+import io.pharos.store.internal.tier.Pack;
+import io.pharos.store.internal.tier.PackName;
+import io.pharos.store.internal.tier.QueueSpan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Expires packs and deletes objects, during one term as the master. It deletes only what a confirmed tombstone names, so a
+ * deposed master, a wrong prefix or an outdated catalog cannot make it delete an object that is in use. Not thread-safe.
+ */
+final class Cleaner {
+    /** A deposed master's put can arrive after the deletion of its object. Its tombstone therefore stays this long. */
+    static final Duration SWEEP_AFTER = Duration.ofDays(1);
+
+    private static final int MAX_PER_STEP = 100;
+
+    private final TierContext context;
+    private final CatalogLog log;
+    private final BucketClock bucketClock;
+
+    /** For packs that were checked and kept, the topic with the longest retention. */
+    private final Map<PackName, String> holders = new HashMap<>();
+
+    /** Abandoned uploads whose objects this master has deleted once. */
+    private final Set<String> deleted = new HashSet<>();
+
+    Cleaner(TierContext context, CatalogLog log) {
+        this.context = context;
+        this.log = log;
+        bucketClock = new BucketClock(context.objects(), context.clock());
+    }
+
+    /** The last backup lists the packs that have expired since, so a restore needs them until the next one. */
+    static boolean waitsForBackup(String key, Catalog.Tombstone tombstone, List<Catalog.Backup> backups) {
+        return key.startsWith(PackName.PREFIX)
+                && tombstone.abandonedMillis() < 0
+                && !backups.isEmpty()
+                && tombstone.offset() >= backups.get(backups.size() - 1).offset();
+    }
+
+    /** Returns whether more is due. */
+    boolean step() throws IOException {
+        boolean hasMore = delete();
+        hasMore |= expire();
+        return delete() || hasMore;
+    }
+
+    /** In each retention class, packs are checked from the oldest on, up to one that is kept and younger than its class. */
+    private boolean expire() throws IOException {
+        long now = context.clock().wallMillis();
+        Set<Integer> finishedClasses = new HashSet<>();
+        int checked = 0;
+        for (Pack pack : log.catalog().packs()) {
+            int hours = pack.name().retentionHours();
+            if (finishedClasses.contains(hours)) {
+                continue;
+            }
+            long age = now - pack.lastMillis();
+            String holder = holders.get(pack.name());
+            if (holder == null || !keeps(holder, age)) {
+                if (++checked > MAX_PER_STEP) {
+                    return true;
+                }
+                if (tryExpire(pack, age)) {
+                    continue;
+                }
+            }
+            if (age < TimeUnit.HOURS.toMillis(hours)) {
+                finishedClasses.add(hours);
+            }
+        }
+        return false;
+    }
+
+    private boolean keeps(String topic, long age) {
+        return log.catalog().topicBytes().containsKey(topic)
+                && context.retentionMillis().applyAsLong(topic) >= age;
+    }
+
+    private boolean tryExpire(Pack pack, long age) throws IOException {
+        Catalog catalog = log.catalog();
+        List<QueueSpan> spans;
+        Stream<String> topics;
+        try {
+            spans = context.packs().spans(pack);
+            topics = spans.stream()
+                    .filter(span -> catalog.isVisible(span.queue(), pack))
+                    .map(span -> span.queue().topic());
+        } catch (IOException unreadable) {
+            if (!(unreadable instanceof CorruptPackException
+                    || unreadable.getCause() instanceof NoSuchObjectException)) {
+                throw unreadable;
+            }
+            // Without its index, a pack stays as long as any topic that it may have.
+            spans = List.of();
+            topics = catalog.topicBytes().keySet().stream().filter(pack::mayHold);
+        }
+        String holder =
+                topics.max(Comparator.comparingLong(context.retentionMillis())).orElse(null);
+        if (holder != null && keeps(holder, age)) {
+            holders.put(pack.name(), holder);
+            return false;
+        }
+        Owner.require(context.objects(), log, context.settings());
+        bucketClock.check();
+        log.commit(new CatalogChange.Expire(pack, spans));
+        holders.remove(pack.name());
+        return true;
+    }
+
+    private boolean delete() throws IOException {
+        Catalog catalog = log.catalog();
+        List<Map.Entry<String, Catalog.Tombstone>> due = catalog.tombstones().entrySet().stream()
+                .filter(tombstone -> !(context.settings().backup()
+                        && waitsForBackup(tombstone.getKey(), tombstone.getValue(), catalog.backups())))
+                .filter(tombstone -> isFinal(tombstone.getValue()) || !deleted.contains(tombstone.getKey()))
+                .limit(MAX_PER_STEP)
+                .toList();
+        if (due.isEmpty()) {
+            return false;
+        }
+        Owner.require(context.objects(), log, context.settings());
+        // No power failure may undo a tombstone whose object is gone.
+        context.store().log().flush();
+        List<String> done = new ArrayList<>();
+        for (Map.Entry<String, Catalog.Tombstone> tombstone : due) {
+            log.requireMaster();
+            boolean isFinal = isFinal(tombstone.getValue());
+            context.objects().delete(tombstone.getKey());
+            (isFinal ? done : deleted).add(tombstone.getKey());
+        }
+        if (!done.isEmpty()) {
+            log.commit(new CatalogChange.Done(done));
+            done.forEach(deleted::remove);
+        }
+        return due.size() == MAX_PER_STEP;
+    }
+
+    private boolean isFinal(Catalog.Tombstone tombstone) {
+        return tombstone.abandonedMillis() < 0
+                || context.clock().wallMillis() - tombstone.abandonedMillis() >= SWEEP_AFTER.toMillis();
+    }
+}

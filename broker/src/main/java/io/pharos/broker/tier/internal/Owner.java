@@ -1,0 +1,73 @@
+package io.pharos.broker.tier.internal;
+
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CatalogChange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The object that says which store may write under a prefix.
+ *
+ * @param broker the cluster and the broker name, which tell copies of one data directory apart. Empty after a restore
+ */
+record Owner(Catalog.Identity identity, String broker) {
+    static final String KEY = "owner";
+
+    private static final Pattern FORMAT =
+            Pattern.compile("store=([0-9a-f-]{36})\ngeneration=([0-9]{1,4})\nbroker=(.*)\n");
+
+    /** Null if the prefix has none. */
+    static @Nullable Owner read(ObjectStore objects) throws IOException {
+        Matcher text;
+        try {
+            text = FORMAT.matcher(new String(objects.get(KEY), StandardCharsets.UTF_8));
+        } catch (NoSuchObjectException none) {
+            return null;
+        }
+        if (!text.matches()) {
+            throw new IOException("the object " + KEY + " in " + objects.url()
+                    + " is corrupt, or no broker wrote it; check tieredStoreUrl");
+        }
+        return new Owner(new Catalog.Identity(text.group(1), Integer.parseInt(text.group(2))), text.group(3));
+    }
+
+    void write(ObjectStore objects) throws IOException {
+        String text = "store=" + identity.id() + "\ngeneration=" + identity.generation() + "\nbroker=" + broker + "\n";
+        objects.put(KEY, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Claims a prefix without an owner, and throws if another store or broker owns it. */
+    static void require(ObjectStore objects, CatalogLog log, TierSettings settings) throws IOException {
+        String broker = settings.cluster() + "/" + settings.brokerName();
+        Owner owner = read(objects);
+        Catalog catalog = log.catalog();
+        if (owner == null && !(catalog.packs().isEmpty() && catalog.backups().isEmpty())) {
+            throw new IOException(
+                    objects.url() + " lacks the object " + KEY + ", so it is not where this broker has uploaded its"
+                            + " messages; correct tieredStoreUrl, or mount or restore the tier");
+        }
+        if (owner == null && catalog.identity() == null) {
+            log.commit(new CatalogChange.Claim(
+                    new Catalog.Identity(UUID.randomUUID().toString(), 0)));
+        }
+        Catalog.Identity own = catalog.identity();
+        if (own != null && (owner == null || owner.equals(new Owner(own, "")))) {
+            new Owner(own, broker).write(objects);
+        } else if (own == null || !new Owner(own, broker).equals(owner)) {
+            throw new IOException(objects.url() + " belongs to another store" + describe(owner)
+                    + ", so nothing is uploaded or deleted;"
+                    + " give each broker group a prefix of its own, or take this one over with pharos restore");
+        }
+    }
+
+    private static String describe(@Nullable Owner owner) {
+        return owner == null || owner.broker.isEmpty() ? "" : ", of the broker " + Quoted.bounded(owner.broker);
+    }
+}

@@ -1,0 +1,225 @@
+package io.pharos.broker.tier.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.store.MessageStore;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.Pack;
+import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.TierReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's second tier. Every replica follows the catalog and reads from the tier; only the master writes to it. A broker
+ * without an object store still follows the catalog, so that it neither skips nor deletes what its group relies on.
+ */
+public final class Tier implements MasterService, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Tier.class);
+    private static final Duration TIDY_PERIOD = Duration.ofMinutes(10);
+
+    private final TierSettings settings;
+    private final MessageStore store;
+    private final StateLog log;
+    private final Clock clock;
+    private final TierState state = new TierState();
+    private final @Nullable TierContext context;
+    private final TierReader reader;
+    private final Backlog backlog;
+    private final LongAdder uploadFailures = new LongAdder();
+    private volatile @Nullable Term term;
+    private long tidyNanos;
+
+    /** One term as the master. It has no work without an object store. */
+    private record Term(CatalogLog log, @Nullable TierMaster work) {}
+
+    /**
+     * Attaches the tier to a store, before the state log starts.
+     *
+     * @param objects null if none is configured; closed with this tier
+     * @param retentionMillis a topic's retention; {@link Long#MAX_VALUE} for no limit
+     * @param memory counts the catalog, in bytes
+     */
+    public Tier(
+            TierSettings settings,
+            MessageStore store,
+            StateLog log,
+            @Nullable ObjectStore objects,
+            ToLongFunction<String> retentionMillis,
+            MemoryAccount memory,
+            Clock clock) {
+        this.settings = settings;
+        this.store = store;
+        this.log = log;
+        this.clock = clock;
+        memory.countBy(() -> state.catalog().heapBytes());
+        // Other tables must not stop the uploads of a small catalog, or the disk would fill.
+        BooleanSupplier mayGrow = () -> state.catalog().heapBytes() < settings.cacheBytes() || memory.hasRoomFor(1);
+        Path indexes = store.settings().root().resolve(TierContext.DIRECTORY).resolve("index");
+        context = objects == null
+                ? null
+                : new TierContext(
+                        settings,
+                        store,
+                        log,
+                        state,
+                        objects,
+                        new PackReader(objects, indexes, settings.cacheBytes()),
+                        retentionMillis,
+                        mayGrow,
+                        clock);
+        reader = new TierReader(state::catalog, context == null ? null : context.packs());
+        backlog = new Backlog(store.log(), state);
+        tidyNanos = clock.monotonicNanos();
+        store.localTier()
+                .attach(reader, () -> isActive() ? state.persistedUploadedTo() : Long.MAX_VALUE, settings.localBytes());
+    }
+
+    private boolean isActive() {
+        return context != null || reader.isInUse();
+    }
+
+    public StateComponent state() {
+        return state;
+    }
+
+    @Override
+    public void start() {
+        CatalogLog changes = new CatalogLog(log, state, store.log());
+        term = new Term(changes, context == null ? null : new TierMaster(context, changes, uploadFailures));
+    }
+
+    @Override
+    public void stop() {
+        Term ending = term;
+        term = null;
+        if (ending != null) {
+            ending.log.end();
+        }
+    }
+
+    /**
+     * Does the work that is due. Blocks, and must be called by one thread.
+     *
+     * @param now whether to upload and delete whatever the periods and the delays of retries
+     * @return whether more is due
+     */
+    public boolean step(boolean now) {
+        Term current = term;
+        try {
+            tidy(current == null);
+            if (current != null && settings.detach() && reader.isInUse()) {
+                int packs = state.catalog().packs().size();
+                current.log.commit(new CatalogChange.Detach());
+                LOG.warn("second tier detached, its objects stay and are no longer read packs=[{}]", packs);
+            }
+        } catch (IOException failure) {
+            LOG.debug("maintenance of the second tier failed, retrying", failure);
+        }
+        return current != null && current.work != null && current.work.step(now);
+    }
+
+    /** Deletes the index copies of expired packs, and the working files of an earlier term. */
+    private void tidy(boolean isSlave) throws IOException {
+        if (context != null && clock.monotonicNanos() - tidyNanos >= 0) {
+            tidyNanos = clock.monotonicNanos() + TIDY_PERIOD.toNanos();
+            context.packs().retainIndexes(state.catalog().packs());
+            if (isSlave) {
+                Directories.delete(context.directory("spool"));
+                Directories.delete(context.directory("backup"));
+            }
+        }
+    }
+
+    /** Never calls the object store, but may read the local disk. */
+    public TierStatus status() {
+        Catalog catalog = state.catalog();
+        String problem = problem();
+        long oldest = -1;
+        try {
+            oldest = isActive() ? backlog.oldestMillis(catalog.uploadedTo()) : -1;
+        } catch (IOException unreadable) {
+            problem = "the commit log cannot be read: " + unreadable.getMessage();
+        }
+        List<Pack> packs = catalog.packs();
+        List<Catalog.Backup> backups = catalog.backups();
+        return new TierStatus(
+                context == null ? "" : context.objects().url(),
+                settings.backup(),
+                packs.size(),
+                catalog.storedBytes(),
+                catalog.uploadedTo(),
+                oldest < 0 ? 0 : Math.max(0, store.readableTo() - Math.max(store.logStart(), catalog.uploadedTo())),
+                oldest < 0 ? 0 : Math.max(0, clock.wallMillis() - oldest),
+                catalog.tombstones().size(),
+                backups.isEmpty() ? 0 : backups.get(backups.size() - 1).millis(),
+                packs.isEmpty()
+                        ? 0
+                        : Math.max(
+                                0,
+                                Math.min(store.logStart(), catalog.uploadedTo())
+                                        - packs.get(0).from()),
+                uploadFailures.sum(),
+                reader.failures(),
+                problem);
+    }
+
+    private String problem() {
+        Term current = term;
+        if (context == null && reader.isInUse()) {
+            return "the group uses a second tier, and this broker has no tieredStoreUrl; set it as on the other replicas,"
+                    + " or set it to off on the master to give up the tier's messages";
+        }
+        return current == null || current.work == null ? "" : current.work.problem();
+    }
+
+    /** The uncompressed bytes of each topic's records in the tier. */
+    public Map<String, Long> topicBytes() {
+        return state.catalog().topicBytes();
+    }
+
+    /** For each topic that has any, the number of unexpired messages that only the tier has. Reads every such queue. */
+    public Map<String, Long> tierOnlyMessages() throws IOException {
+        Map<String, Long> messages = new TreeMap<>();
+        for (var queue : state.catalog().queues()) {
+            long count = store.localTier().localMin(queue) - store.minOffset(queue.topic(), queue.queueId());
+            if (count > 0) {
+                messages.merge(queue.topic(), count, Long::sum);
+            }
+        }
+        return messages;
+    }
+
+    /** Compares the object store with the catalog. With {@code deep}, it reads every object and checks all checksums. */
+    public TierVerification verify(boolean deep) throws IOException {
+        if (context == null) {
+            throw new IOException("this broker has no second tier; set tieredStoreUrl");
+        }
+        return TierVerification.of(context.objects(), state::catalog, deep);
+    }
+
+    @Override
+    public void close() {
+        stop();
+        reader.close();
+        if (context != null) {
+            context.packs().close();
+            context.objects().close();
+        }
+    }
+}

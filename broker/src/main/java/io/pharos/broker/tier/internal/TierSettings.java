@@ -1,0 +1,27 @@
+package io.pharos.broker.tier.internal;
+
+import java.time.Duration;
+
+/**
+ * How a broker uses its second tier.
+ *
+ * @param window the longest time that a record waits for its upload
+ * @param localBytes the size of the log above which uploaded segments are deleted; 0 for no limit
+ * @param detach whether a master forgets the catalog
+ * @param cacheBytes heap for what was read from the tier
+ */
+public record TierSettings(
+        String cluster,
+        String brokerName,
+        Duration window,
+        long localBytes,
+        boolean backup,
+        boolean detach,
+        long cacheBytes) {
+    private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
+
+    /** The size at which a window is uploaded before its time. A small local log needs small windows. */
+    long windowBytes(int segmentBytes) {
+        return localBytes == 0 ? MAX_WINDOW_BYTES : Math.min(MAX_WINDOW_BYTES, Math.max(segmentBytes, localBytes / 2));
+    }
+}

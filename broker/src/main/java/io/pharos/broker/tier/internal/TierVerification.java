@@ -1,0 +1,88 @@
+package io.pharos.broker.tier.internal;
+
+import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CorruptPackException;
+import io.pharos.store.internal.tier.Pack;
+import io.pharos.store.internal.tier.PackReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The objects in a tier, compared with its catalog. The lists hold keys.
+ *
+ * @param strays objects that the catalog does not know. A broker never deletes those
+ */
+public record TierVerification(
+        long packs, long bytes, List<String> missing, List<String> corrupt, List<String> strays) {
+    /** Lists the objects, and with {@code deep} also checks all their bytes. Uploads and deletions may continue meanwhile. */
+    static TierVerification of(ObjectStore objects, Supplier<Catalog> catalog, boolean deep) throws IOException {
+        List<Pack> packs = catalog.get().packs();
+        List<Catalog.Backup> backups = catalog.get().backups();
+        Set<String> known = keysOf(catalog.get());
+        Map<String, Long> sizes = new HashMap<>();
+        objects.list("").forEach(object -> sizes.put(object.key(), object.size()));
+        known.addAll(keysOf(catalog.get()));
+        List<String> missing = new ArrayList<>();
+        List<String> corrupt = new ArrayList<>();
+        for (Pack pack : packs) {
+            Long size = sizes.get(pack.key());
+            if (size == null) {
+                missing.add(pack.key());
+            } else if (size != pack.size() || (deep && !isIntact(objects, pack))) {
+                corrupt.add(pack.key());
+            }
+        }
+        for (Catalog.Backup backup : backups) {
+            Long size = sizes.get(backup.key());
+            if (size == null) {
+                missing.add(backup.key());
+            } else if (deep && !BackupArchive.download(objects, backup.key(), size, OutputStream.nullOutputStream())) {
+                corrupt.add(backup.key());
+            }
+        }
+        Set<String> live = liveKeysOf(catalog.get());
+        return new TierVerification(
+                packs.size(),
+                packs.stream().mapToLong(Pack::size).sum(),
+                missing.stream().filter(live::contains).toList(),
+                corrupt.stream().filter(live::contains).toList(),
+                sizes.keySet().stream()
+                        .filter(key -> !known.contains(key))
+                        .sorted()
+                        .toList());
+    }
+
+    private static boolean isIntact(ObjectStore objects, Pack pack) throws IOException {
+        try {
+            PackReader.verify(objects, pack);
+            return true;
+        } catch (CorruptPackException | NoSuchObjectException wrong) {
+            return false;
+        }
+    }
+
+    private static Set<String> liveKeysOf(Catalog catalog) {
+        Set<String> keys = new HashSet<>();
+        catalog.packs().forEach(pack -> keys.add(pack.key()));
+        catalog.backups().forEach(backup -> keys.add(backup.key()));
+        return keys;
+    }
+
+    private static Set<String> keysOf(Catalog catalog) {
+        List<String> intended = catalog.intended();
+        Set<String> keys = liveKeysOf(catalog);
+        keys.addAll(intended);
+        keys.addAll(catalog.tombstones().keySet());
+        keys.addAll(List.of(Owner.KEY, BucketClock.KEY));
+        return keys;
+    }
+}

@@ -1,0 +1,119 @@
+package io.pharos.broker.tier.internal.feature;
+
+import io.pharos.base.EventLoop;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.S3Keys;
+import io.pharos.broker.config.internal.TierKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.tier.internal.Tier;
+import io.pharos.broker.tier.internal.TierSettings;
+import io.pharos.broker.tier.internal.TierStatus;
+import io.pharos.broker.tier.internal.TierVerification;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The second storage tier. A broker without one gets no thread, and loads no client and no compression library. */
+public final class TierFeature implements Feature {
+    private static final Duration PERIOD = Duration.ofMillis(200);
+
+    /** The caches get one part in this many of the heap. */
+    private static final int CACHE_SHARE = 8;
+
+    private final boolean configured;
+    private final boolean hasWork;
+    private final Tier tier;
+    private volatile @Nullable EventLoop thread;
+
+    /**
+     * Creates the feature.
+     *
+     * @param retentionMillis a topic's retention; {@link Long#MAX_VALUE} for no limit
+     */
+    public TierFeature(FeatureContext context, StorageFeature storage, ToLongFunction<String> retentionMillis)
+            throws IOException {
+        BrokerConfig config = context.config().get();
+        String url = config.get(TierKeys.URL);
+        configured = TierKeys.isConfigured(config);
+        hasWork = !url.isEmpty();
+        TierSettings settings = new TierSettings(
+                config.get(BrokerKeys.BROKER_CLUSTER_NAME),
+                config.get(BrokerKeys.BROKER_NAME),
+                Duration.ofSeconds(config.get(TierKeys.WINDOW_SECONDS)),
+                config.get(TierKeys.LOCAL_BYTES),
+                config.get(TierKeys.BACKUP),
+                url.equals(TierKeys.OFF),
+                context.memory().heapBytes() / CACHE_SHARE);
+        ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
+        tier = new Tier(
+                settings,
+                storage.store(),
+                storage.state(),
+                objects,
+                retentionMillis,
+                context.memory().open("tier", MemoryBudget.Kind.STORED, 1),
+                context.clock());
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(tier.state());
+        broker.masterService(tier);
+        broker.onStart(() -> {
+            if (hasWork) {
+                EventLoop loop = new EventLoop("tier");
+                thread = loop;
+                loop.every(PERIOD, this::work);
+            }
+        });
+        broker.onStop(StopStage.QUIESCE, report -> {
+            tier.close();
+            EventLoop loop = thread;
+            if (loop != null) {
+                loop.close();
+            }
+        });
+    }
+
+    private void work() {
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = tier.step(false);
+        }
+    }
+
+    /** Whether {@code tieredStoreUrl} names an object store. */
+    public boolean isConfigured() {
+        return configured;
+    }
+
+    /** See {@link Tier#status}. */
+    public TierStatus status() {
+        return tier.status();
+    }
+
+    /** See {@link Tier#topicBytes}. */
+    public Map<String, Long> topicBytes() {
+        return tier.topicBytes();
+    }
+
+    /** See {@link Tier#tierOnlyMessages}. */
+    public Map<String, Long> tierOnlyMessages() throws IOException {
+        return tier.tierOnlyMessages();
+    }
+
+    /** See {@link Tier#verify}. */
+    public TierVerification verify(boolean deep) throws IOException {
+        return tier.verify(deep);
+    }
+}
