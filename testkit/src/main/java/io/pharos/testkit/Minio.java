@@ -1,6 +1,5 @@
 package io.pharos.testkit;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +31,6 @@ public final class Minio implements AutoCloseable {
 
     /** Starts the {@code minio} on the PATH. Without one, reports the subject as not tested and returns nothing. */
     public static Optional<Minio> start(Path directory, String subject) throws IOException, InterruptedException {
-        if (Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .noneMatch(entry -> Files.isExecutable(Path.of(entry, "minio")))) {
-            LOG.warn("NOT TESTED: {}, because the PATH lacks minio", subject);
-            return Optional.empty();
-        }
         System.setProperty("aws.disableEc2Metadata", "true");
         int port = TestPorts.reserve();
         Files.createDirectories(directory.resolve("data").resolve(BUCKET));
@@ -57,7 +50,13 @@ public final class Minio implements AutoCloseable {
                         "off",
                         "MINIO_BROWSER",
                         "off"));
-        Minio minio = new Minio(command.start(), port);
+        Minio minio;
+        try {
+            minio = new Minio(command.start(), port);
+        } catch (IOException missing) {
+            LOG.warn("NOT TESTED: {}, because the PATH lacks minio", subject, missing);
+            return Optional.empty();
+        }
         for (int check = 0; check < MAX_HEALTH_CHECKS && !minio.process.waitFor(100, TimeUnit.MILLISECONDS); check++) {
             if (minio.isReady()) {
                 return Optional.of(minio);

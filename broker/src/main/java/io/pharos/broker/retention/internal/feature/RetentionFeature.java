@@ -1,6 +1,7 @@
 package io.pharos.broker.retention.internal.feature;
 
 import io.pharos.base.EventLoop;
+import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
@@ -43,7 +44,10 @@ public final class RetentionFeature implements Feature {
         this.topics = topics;
         memory = context.memory().open("retention", MemoryBudget.Kind.STORED, 1).countBy(table::bytes);
         policy = new RetentionPolicy(
-                topics, table, () -> context.config().live().retention().keep().toMillis(), false);
+                topics,
+                table,
+                () -> context.config().live().retention().keep().toMillis(),
+                TierKeys.isConfigured(context.config().get()));
         // The state log pins the whole commit log until it is restored, so nothing was deleted before this.
         storage.store().expireBy(policy);
         expirer = new Expirer(
