@@ -10,6 +10,11 @@
   </parent>
   <artifactId>pharos-console</artifactId>
 
+  <properties>
+    <!-- Password hashing is many times slower without the optimizing compiler. -->
+    <test.jvm.options>-Xmx1g -XX:+UseSerialGC</test.jvm.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>

@@ -10,7 +10,6 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
 import io.pharos.testkit.Stopwatch;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,11 +127,11 @@ class BrokerLossTest {
         });
     }
 
-    private static Path newestCopy() throws IOException {
-        try (Stream<Path> files = Files.walk(OURS.child().folder())) {
-            return files.filter(file -> file.toString().matches(".*/routes\\.gen-\\d+"))
-                    .max(Comparator.comparing(file -> file.toFile().lastModified()))
-                    .orElseThrow();
-        }
+    private static Path newestCopy() {
+        return OURS.child()
+                .files()
+                .filter(file -> file.toString().matches(".*/routes\\.gen-\\d+"))
+                .max(Comparator.comparing(file -> file.toFile().lastModified()))
+                .orElseThrow();
     }
 }

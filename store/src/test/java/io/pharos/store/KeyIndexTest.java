@@ -57,7 +57,7 @@ class KeyIndexTest {
         Path place = Files.createTempDirectory("key-index");
         IndexRig rig = new IndexRig(place, new KeyIndexSettings(true, 1 + random.nextInt(9), 6 + random.nextInt(40)));
         List<Stored> stored = new ArrayList<>();
-        for (int step = 0; step < 60; step++) {
+        for (int step = 0; step < (Boolean.getBoolean("long.runs") ? 60 : 20); step++) {
             for (int i = random.nextInt(20); i > 0; i--) {
                 stored.add(append(rig, random));
             }

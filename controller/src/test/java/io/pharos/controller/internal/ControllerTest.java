@@ -46,10 +46,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -307,9 +309,12 @@ class ControllerTest {
         register("g", 1);
         int absent = (leader() + 1) % 3;
         running.remove(absent).close();
-        for (int group = 0; group < 40; group++) {
-            register("g" + group, 1);
-        }
+        // Each new group waits a second for the absent voter.
+        List<CompletableFuture<GroupState>> registrations = IntStream.range(0, 40)
+                .mapToObj(group ->
+                        CompletableFuture.supplyAsync(() -> register("g" + group, 1), task -> new Thread(task).start()))
+                .toList();
+        registrations.forEach(CompletableFuture::join);
         for (int number : List.copyOf(running.keySet())) {
             running.remove(number).close();
         }

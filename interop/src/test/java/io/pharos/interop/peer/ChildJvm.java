@@ -180,7 +180,8 @@ public final class ChildJvm implements AutoCloseable {
         Pattern pattern = Pattern.compile(expression);
         try {
             long found = 0;
-            for (Path log : logs(folder.toFile()).toList()) {
+            for (Path log :
+                    files().filter(path -> path.toString().endsWith(".log")).toList()) {
                 try (Stream<String> lines = Files.lines(log)) {
                     found += lines.filter(pattern.asPredicate()).count();
                 }
@@ -191,12 +192,14 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Unlike {@link Files#walk}, this does not fail when the process deletes a file meanwhile. */
-    private static Stream<Path> logs(File file) {
+    /** The files in its folder. Unlike {@link Files#walk}, this does not fail when the process deletes one meanwhile. */
+    public Stream<Path> files() {
+        return filesIn(folder.toFile());
+    }
+
+    private static Stream<Path> filesIn(File file) {
         File[] children = file.listFiles();
-        return children != null
-                ? Stream.of(children).flatMap(ChildJvm::logs)
-                : Stream.of(file.toPath()).filter(path -> path.toString().endsWith(".log"));
+        return children == null ? Stream.of(file.toPath()) : Stream.of(children).flatMap(ChildJvm::filesIn);
     }
 
     private int status(String key) {
