@@ -213,6 +213,11 @@ class AccessCommandsTest {
         cluster.stopBroker("a");
         cluster.ok("produce orders m" + as("shop"));
         cluster.ok("produce orders m" + as("next"));
+
+        assertThat(cluster.run("user delete shop --yes" + as("admin"))).satisfies(result -> {
+            assertThat(result.code()).isEqualTo(1);
+            assertThat(result.out() + result.err()).contains("deleted", "not changed, because it is down");
+        });
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.app.internal.cli.Environment;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -49,6 +50,12 @@ class ApplyCommandTest {
                 "apply --timeout 1m -f " + file + options);
         assertThat(result.code()).as("%s", result).isEqualTo(code);
         return result.out() + result.err();
+    }
+
+    @Test
+    void oneNameServerIsEnough() {
+        String withAbsent = " -n 127.0.0.1:" + TestPorts.reserve() + ";" + cluster.addresses();
+        assertThat(cluster.ok("export" + withAbsent)).isEqualTo(cluster.ok("export"));
     }
 
     @Test

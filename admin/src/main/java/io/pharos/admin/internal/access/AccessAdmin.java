@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.access;
 
+import io.pharos.admin.internal.cluster.AbsentGroups;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.Discovery;
@@ -37,6 +38,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +172,7 @@ public final class AccessAdmin {
             throw AdminException.notFound(
                     "user", name, List.of(), "see 'pharos user list'; accounts in files are removed there");
         }
-        return discovery.change(found, (broker, exists) -> {
+        return apply(scope, found, (broker, exists) -> {
             broker.call(UserRequest.of(UserRequest.Kind.DELETE, name));
             return exists ? "deleted" : "does not exist";
         });
@@ -220,7 +222,7 @@ public final class AccessAdmin {
                     user + " has no " + policy.toString().toLowerCase(Locale.ROOT) + " entry for " + resource
                             + "; see 'pharos acl list', or restrict a wider entry with 'pharos acl deny'");
         }
-        return discovery.change(found, (broker, entry) -> {
+        return apply(scope, found, (broker, entry) -> {
             broker.call(new DeleteAcl(user, policy, resource));
             return entry.map(removed -> "removed " + removed).orElse("had no such entry");
         });
@@ -319,6 +321,13 @@ public final class AccessAdmin {
     private List<Outcome> change(Scope scope, Function<BrokerClient, String> change) {
         Partial<Map<BrokerClient, String>> groups = discovery.query(scope, BrokerClient::name);
         scope.requireOneCluster(groups);
-        return discovery.change(groups, (broker, name) -> change.apply(broker));
+        return apply(scope, groups, (broker, name) -> change.apply(broker));
+    }
+
+    /** A group that is down would keep a revoked right, so it makes the change fail. */
+    private <T> List<Outcome> apply(
+            Scope scope, Partial<Map<BrokerClient, T>> groups, BiFunction<BrokerClient, T, String> change) {
+        return Stream.concat(discovery.change(groups, change).stream(), AbsentGroups.of(client, scope, groups).stream())
+                .toList();
     }
 }

@@ -165,7 +165,7 @@ public final class MessageTracer {
     private List<StoredMessage> traceMessages(
             Collected all, Partial<Map<BrokerClient, TopicConfig>> holders, String key) {
         Partial<List<StoredMessage>> found = finder.queued(holders, traceTopic, key, MAX_TRACE_MESSAGES);
-        for (Outcome failure : found.failures()) {
+        for (Outcome failure : found.ignoring(client.nameServers()).failures()) {
             if (all.steps.getOrDefault("", List.of()).stream()
                     .noneMatch(step -> step.broker().equals(failure.target()))) {
                 all.unknown("", failure.target(), "trace records were not read: " + failure.detail());

@@ -18,6 +18,15 @@ public record Partial<T>(T value, List<Outcome> failures) {
                 Stream.concat(failures.stream(), more.stream()).distinct().toList());
     }
 
+    /** The same data without the failures of some servers. */
+    public Partial<T> ignoring(List<String> targets) {
+        return new Partial<>(
+                value,
+                failures.stream()
+                        .filter(failure -> !targets.contains(failure.target()))
+                        .toList());
+    }
+
     /** Throws if any server failed. */
     public void requireComplete() {
         if (!failures.isEmpty()) {

@@ -30,10 +30,13 @@ record BrokerState(
         Map<String, GroupConfig> groups,
         Map<String, UserDetails> users,
         @Nullable Map<QuotaSubject, Quota> quotas) {
-    /** Throws unless every server responds, because a partial view would give a wrong file or plan. */
+    /**
+     * Throws unless every broker responds, because a partial view would give a wrong file or plan. One name server is
+     * enough, because brokers register with all.
+     */
     static List<BrokerState> read(AdminClient client, Scope scope) {
         Partial<Map<BrokerClient, BrokerState>> all = new Discovery(client).query(scope, BrokerState::of);
-        all.requireComplete();
+        all.ignoring(client.nameServers()).requireComplete();
         scope.requireOneCluster(all);
         return List.copyOf(all.value().values());
     }
