@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link Encoder} wrote. Throws {@link BufferUnderflowException} if the bytes end too early. */
-final class Decoder {
+public final class Decoder {
     private static final int WINDOW_BYTES = 64 * 1024;
 
     private final ByteBuffer bytes;
@@ -25,7 +25,7 @@ final class Decoder {
     }
 
     /** Its methods throw {@link UncheckedIOException} if the stream fails. */
-    Decoder(InputStream source) {
+    public Decoder(InputStream source) {
         bytes = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
         this.source = source;
     }
@@ -43,12 +43,12 @@ final class Decoder {
         }
     }
 
-    boolean hasMore() {
+    public boolean hasMore() {
         fill(1);
         return bytes.hasRemaining();
     }
 
-    long number() {
+    public long number() {
         long zigzag = 0;
         byte next;
         int shift = 0;
@@ -62,7 +62,7 @@ final class Decoder {
     }
 
     /** The number of items that follow, each of at least one byte. */
-    int count() {
+    public int count() {
         long count = number();
         if (count < 0 || count > (source == null ? bytes.remaining() : Integer.MAX_VALUE)) {
             throw new BufferUnderflowException();
@@ -70,7 +70,7 @@ final class Decoder {
         return (int) count;
     }
 
-    List<Long> numbers() {
+    public List<Long> numbers() {
         List<Long> values = new ArrayList<>();
         long value = 0;
         for (int left = count(); left > 0; left--) {
@@ -81,11 +81,15 @@ final class Decoder {
     }
 
     /** Equal texts share one string, because many queues have the same long names. */
-    String text() {
-        byte[] utf8 = new byte[count()];
-        fill(utf8.length);
-        bytes.get(utf8);
-        return new String(utf8, StandardCharsets.UTF_8).intern();
+    public String text() {
+        return new String(bytes(), StandardCharsets.UTF_8).intern();
+    }
+
+    public byte[] bytes() {
+        byte[] value = new byte[count()];
+        fill(value.length);
+        bytes.get(value);
+        return value;
     }
 
     GroupQueue queue() {

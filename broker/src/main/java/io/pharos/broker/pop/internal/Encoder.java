@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Writes the binary form of pop records and snapshots: zigzag varints, and texts with their length. */
-final class Encoder {
+public final class Encoder {
     private static final int MAX_VARINT_BYTES = 10;
 
     private byte[] bytes = new byte[256];
     private int size;
 
-    Encoder number(long value) {
+    public Encoder number(long value) {
         reserve(MAX_VARINT_BYTES);
         long rest = (value << 1) ^ (value >> 63);
         while ((rest & ~0x7FL) != 0) {
@@ -22,7 +22,7 @@ final class Encoder {
         return this;
     }
 
-    Encoder numbers(List<Long> values) {
+    public Encoder numbers(List<Long> values) {
         number(values.size());
         long previous = 0;
         for (long value : values) {
@@ -32,12 +32,15 @@ final class Encoder {
         return this;
     }
 
-    Encoder text(String value) {
-        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-        number(utf8.length);
-        reserve(utf8.length);
-        System.arraycopy(utf8, 0, bytes, size, utf8.length);
-        size += utf8.length;
+    public Encoder text(String value) {
+        return bytes(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public Encoder bytes(byte[] value) {
+        number(value.length);
+        reserve(value.length);
+        System.arraycopy(value, 0, bytes, size, value.length);
+        size += value.length;
         return this;
     }
 
@@ -45,11 +48,11 @@ final class Encoder {
         return text(queue.group()).text(queue.topic()).number(queue.queueId());
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
