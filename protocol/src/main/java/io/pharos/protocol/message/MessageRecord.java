@@ -145,6 +145,11 @@ public final class MessageRecord {
         return text(propertiesAt, propertiesLength);
     }
 
+    /** The length of the properties in UTF-8. */
+    public int propertiesBytes() {
+        return propertiesLength;
+    }
+
     /** Puts the topic's UTF-8 bytes into an array with room for {@link Short#MAX_VALUE}; gives how many. */
     public int copyTopic(byte[] target) {
         buffer.get(topicAt, target, 0, topicLength);
