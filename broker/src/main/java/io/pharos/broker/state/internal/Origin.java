@@ -8,7 +8,9 @@ public enum Origin {
     DELAY(0x81),
     TIMER(0x82),
     /** A producer's message to a topic with a deduplication window. The source is the window in milliseconds. */
-    DEDUP(0x83);
+    DEDUP(0x83),
+    /** A message of a lite topic that has no other mark. It has no source. */
+    LITE(0x84);
 
     private static final int SOURCE_BITS = 56;
     private static final long SOURCE_MASK = (1L << SOURCE_BITS) - 1;

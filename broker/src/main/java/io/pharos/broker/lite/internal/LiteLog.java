@@ -1,0 +1,269 @@
+package io.pharos.broker.lite.internal;
+
+import io.pharos.broker.pop.internal.BatchingLog;
+import io.pharos.broker.pop.internal.Decoder;
+import io.pharos.broker.pop.internal.Encoder;
+import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.MessageRecord;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the {@link LiteState} from the log: from the messages of lite topics, and from its own records. Thread-safe. */
+final class LiteLog extends BatchingLog<LiteChange> {
+    private static final int FEATURE_LEVEL = 2;
+    private static final int FORMAT = 1;
+
+    private final LiteState state;
+
+    /** By the id of its files, how many entries of an index are on the disk. */
+    private final Map<Long, Long> flushed = new ConcurrentHashMap<>();
+
+    LiteLog(LiteState state, StateWriter writer) {
+        super(writer);
+        this.state = state;
+    }
+
+    @Override
+    public String name() {
+        return "lite";
+    }
+
+    @Override
+    public int featureLevel() {
+        return FEATURE_LEVEL;
+    }
+
+    @Override
+    protected void encode(LiteChange change, Encoder out) {
+        change.write(out);
+    }
+
+    @Override
+    protected LiteChange decode(Decoder in) {
+        return LiteChange.read(in);
+    }
+
+    @Override
+    protected boolean applyChange(LiteChange change) {
+        return state.apply(change);
+    }
+
+    @Override
+    public void apply(ByteBuffer change, long offset) {
+        synchronized (state) {
+            super.apply(change, offset);
+            state.recount();
+        }
+    }
+
+    /** Retries and dead letters keep the name, but have no mark. */
+    @Override
+    public boolean observe(MessageRecord record, String topic) {
+        long mark = record.preparedOffset();
+        String name = Origin.LITE.source(mark) < 0 && Origin.DEDUP.source(mark) < 0
+                ? null
+                : MessageProperties.get(record.properties(), LiteTopics.PROPERTY);
+        if (name == null || name.isEmpty()) {
+            return false;
+        }
+        synchronized (state) {
+            state.append(topic, name, record);
+        }
+        return true;
+    }
+
+    @Override
+    public boolean topicDeleted(String topic, long offset) {
+        synchronized (state) {
+            return state.remove(topic);
+        }
+    }
+
+    private List<ParentSnapshot> capture() throws IOException {
+        List<ParentSnapshot> captured = new ArrayList<>();
+        synchronized (state) {
+            for (Parent parent : state.parents().values()) {
+                captured.add(ParentSnapshot.capture(parent));
+            }
+        }
+        return captured;
+    }
+
+    private static Snapshot encoded(List<ParentSnapshot> parents) {
+        return Snapshot.streamed(out -> {
+            out.write(new Encoder().number(FORMAT).toBytes());
+            for (ParentSnapshot parent : parents) {
+                parent.write(out);
+            }
+        });
+    }
+
+    @Override
+    public Snapshot snapshot() throws IOException {
+        List<ParentSnapshot> parents = capture();
+        // Listed now, so that it has no file of a later message.
+        Set<Path> obsolete = new HashSet<>(indexFilesIn(state.directory()));
+        parents.forEach(parent -> parent.segments().forEach(obsolete::remove));
+        return new Snapshot() {
+            @Override
+            public byte[] encode() throws IOException {
+                fsync(parents);
+                return encoded(parents).encode();
+            }
+
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                fsync(parents);
+                encoded(parents).writeTo(out);
+            }
+
+            @Override
+            public void stored() throws IOException {
+                deleteUnused(obsolete);
+            }
+        };
+    }
+
+    /** An index whose messages were all deleted may have continued in its last file meanwhile. */
+    private void deleteUnused(Set<Path> files) throws IOException {
+        synchronized (state) {
+            for (Parent parent : state.parents().values()) {
+                LiteIndex index = parent.index;
+                if (index != null) {
+                    files.remove(index.files().path(index.first() / IndexFiles.SEGMENT_ENTRIES));
+                }
+            }
+        }
+        for (Path file : files) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private void fsync(List<ParentSnapshot> parents) throws IOException {
+        Map<Long, Long> ends = new HashMap<>();
+        boolean changed = false;
+        for (ParentSnapshot parent : parents) {
+            IndexFiles files = parent.files();
+            if (files != null) {
+                long from = Math.max(parent.firstEntry(), flushed.getOrDefault(files.id(), 0L));
+                for (Path file : ParentSnapshot.segments(files, Math.min(from, parent.endEntry()), parent.endEntry())) {
+                    fsync(file);
+                    changed = true;
+                }
+                ends.put(files.id(), parent.endEntry());
+            }
+        }
+        if (changed) {
+            fsync(state.directory());
+            fsync(state.directory().resolve(".."));
+        }
+        flushed.clear();
+        flushed.putAll(ends);
+    }
+
+    private static void fsync(Path path) throws IOException {
+        try (FileChannel file = FileChannel.open(path)) {
+            file.force(true);
+        }
+    }
+
+    private static List<Path> indexFilesIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).startsWith(IndexFiles.PREFIX))
+                    .toList();
+        }
+    }
+
+    /** Full segments do not change, so they are linked. */
+    @Override
+    public Snapshot export(Path directory) throws IOException {
+        List<ParentSnapshot> parents = capture();
+        for (ParentSnapshot parent : parents) {
+            for (Path file : parent.segments()) {
+                Path target = directory.resolve(file.getFileName());
+                if (Files.size(file) < (long) IndexFiles.SEGMENT_ENTRIES * IndexEntry.BYTES || !link(target, file)) {
+                    Files.copy(file, target);
+                }
+            }
+        }
+        return encoded(parents);
+    }
+
+    private static boolean link(Path link, Path file) {
+        try {
+            Files.createLink(link, file);
+            return true;
+        } catch (IOException | UnsupportedOperationException unsupported) {
+            return false;
+        }
+    }
+
+    @Override
+    public void install(byte[] snapshot, Path directory) throws IOException {
+        installFrom(new ByteArrayInputStream(snapshot), directory);
+    }
+
+    @Override
+    public void installFrom(InputStream snapshot, Path directory) throws IOException {
+        synchronized (state) {
+            for (Path file : indexFilesIn(directory)) {
+                Files.createDirectories(state.directory());
+                Files.move(file, state.directory().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+            restoreFrom(snapshot);
+        }
+    }
+
+    @Override
+    public void restore(byte @Nullable [] snapshot) throws IOException {
+        restoreFrom(new ByteArrayInputStream(
+                snapshot == null ? new Encoder().number(FORMAT).toBytes() : snapshot));
+    }
+
+    @Override
+    public void restoreFrom(InputStream snapshot) throws IOException {
+        synchronized (state) {
+            List.copyOf(state.parents().keySet()).forEach(state::remove);
+            flushed.clear();
+            try {
+                Decoder in = new Decoder(snapshot);
+                if (in.number() != FORMAT) {
+                    throw new IOException("the snapshot of lite topics has an unknown format; upgrade this broker");
+                }
+                while (in.hasMore()) {
+                    Parent parent = ParentSnapshot.read(in, state.directory());
+                    state.parents().put(parent.topic, parent);
+                }
+            } catch (BufferUnderflowException truncated) {
+                throw new IOException("the snapshot of lite topics is truncated", truncated);
+            } catch (UncheckedIOException failure) {
+                throw failure.getCause();
+            }
+            state.recount();
+        }
+    }
+}
