@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
@@ -38,6 +39,7 @@ class KeyTablesTest {
         assertThat(documented("Replication keys")).containsExactlyElementsOf(rows(ReplicationKeys.ALL));
         assertThat(documented("Access control keys")).containsExactlyElementsOf(rows(AccessKeys.ALL));
         assertThat(documented("Tiered storage keys")).containsExactlyElementsOf(rows(TierKeys.ALL));
+        assertThat(documented("Lite topic keys")).containsExactlyElementsOf(rows(LiteKeys.ALL));
         assertThat(documented("S3 keys")).containsExactlyElementsOf(rows(S3Keys.ALL));
         assertThat(documented("Controller keys")).containsExactlyElementsOf(rows(ControllerKeys.ALL));
     }

@@ -21,6 +21,7 @@ import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
+import io.pharos.broker.lite.internal.feature.LiteFeature;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.memory.internal.feature.MemoryFeature;
 import io.pharos.broker.offset.Offsets;
@@ -203,6 +204,13 @@ public final class Broker implements AutoCloseable {
                 frontEnds.cluster(),
                 popThreads));
         retention.keepLeased(pops.service()::lowestLeases);
+        features.add(new LiteFeature(
+                context,
+                storage,
+                topics,
+                groups,
+                new LiteFeature.Peers(registry, polls, send, pops, stats),
+                threads.reading()));
         features.add(new TraceFeature(
                 context,
                 new Tracer.Sources(

@@ -52,6 +52,8 @@ import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.LiteSubscription;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
@@ -260,12 +262,12 @@ class AccessMatrixTest {
     private static ExtFields fields(String group, String topic, long offset) {
         Map<String, String> fields = new HashMap<>();
         Map.of(
-                        "topic topics b statsKey originTopic", topic,
+                        "topic parentTopic topics b statsKey originTopic", topic,
                         "consumerGroup group groupName compareGroup destGroup srcGroup", group,
                         "offset commitLogOffset", Long.toString(offset),
                         "queueId e f h queueOffset commitOffset index beginTimestamp timestamp tranStateTableOffset flag bornTimestamp g overlapMillis",
                                 "0",
-                        "maxMsgNums maxNum level count delayLevel d defaultTopicQueueNums readQueueNums writeQueueNums",
+                        "maxMsgNums maxMsgNum topK maxNum level count delayLevel d defaultTopicQueueNums readQueueNums writeQueueNums",
                                 "1",
                         "clientID clientId", "client-other",
                         "producerGroup a", "producers",
@@ -311,6 +313,8 @@ class AccessMatrixTest {
         return List.of(
                 consumer(group, topic),
                 pop(group, topic, 0),
+                new ChangeLiteSubscriptions(List.of(new LiteSubscription(
+                        LiteSubscription.Action.PARTIAL_ADD, "client-other", group, topic, List.of("a"), null))),
                 new CreateTopic(config, "TBW102", null),
                 new CreateTopics(List.of(config)),
                 new CreateGroup(GroupConfig.of(group)),

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Topics and groups of a running broker come and go, and it tells how it fares. */
 class AdministrationTest {
     /** What only the broker sends. */
-    private static final Set<Integer> SENT = Set.of(CheckTransactionState.SPEC.code(), 40, 221, 326);
+    private static final Set<Integer> SENT = Set.of(CheckTransactionState.SPEC.code(), 40, 221, 326, 200_073);
 
     @TempDir
     private Path folder;

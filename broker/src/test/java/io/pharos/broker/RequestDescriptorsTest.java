@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.GetConsumerStatus;
 import io.pharos.protocol.broker.NotifyConsumerIdsChanged;
 import io.pharos.protocol.broker.PushReply;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.server.access.Plane;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -43,7 +44,11 @@ class RequestDescriptorsTest {
     @Test
     void everyRequestThatABrokerAnswersHasADescriptor() {
         Set<RequestSpec<?>> sentToClients = Set.of(
-                NotifyConsumerIdsChanged.SPEC, GetConsumerStatus.SPEC, PushReply.SPEC, CheckTransactionState.SPEC);
+                NotifyConsumerIdsChanged.SPEC,
+                GetConsumerStatus.SPEC,
+                PushReply.SPEC,
+                CheckTransactionState.SPEC,
+                NotifyUnsubscribeLite.SPEC);
 
         assertThat(codes(request -> true))
                 .containsAll(BrokerRequests.ALL.stream()
@@ -77,8 +82,8 @@ class RequestDescriptorsTest {
     void sendsLocksAndPopAreRelayed() {
         assertThat(codes(request -> request.servedBy() == RequestDescriptor.ServedBy.MASTER_VIA_RELAY))
                 .containsExactly(
-                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 200_050, 200_051, 200_052, 200_053, 200_054,
-                        200_055, 200_151);
+                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 31_190, 200_050, 200_051, 200_052, 200_053,
+                        200_054, 200_055, 200_070, 200_071, 200_151);
     }
 
     @Test

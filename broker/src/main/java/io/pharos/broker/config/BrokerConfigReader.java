@@ -1,6 +1,7 @@
 package io.pharos.broker.config;
 
 import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.broker.config.internal.TierKeys;
@@ -37,7 +38,7 @@ public final class BrokerConfigReader {
     private static final KeyCatalog KEYS = KeyCatalog.of(
             "broker",
             BrokerKeys.class,
-            Stream.of(ReplicationKeys.ALL, TierKeys.ALL, AccessKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
+            Stream.of(ReplicationKeys.ALL, TierKeys.ALL, AccessKeys.ALL, LiteKeys.ALL, S3Keys.ALL, OriginalKeys.ALL)
                     .<ConfigKey<?>>flatMap(List::stream)
                     .toList());
 

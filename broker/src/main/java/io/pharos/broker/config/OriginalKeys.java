@@ -22,7 +22,7 @@ final class OriginalKeys {
                     enableDLegerCommitLog=false"""),
             new Group(Kind.REFUSED, "topics, offsets and queues are read from files only, not from RocksDB", """
                     storeType=default configManagerVersion=v1"""),
-            new Group(Kind.REFUSED, "there are no light queues, and their messages would not be found", """
+            new Group(Kind.REFUSED, "lite topics need no key, and other light queues are not supported", """
                     enableLmq=false enableMultiDispatch=false"""),
             new Group(
                     Kind.REFUSED,
@@ -119,11 +119,11 @@ final class OriginalKeys {
                     appendCkAsync=false
                     useMessageFilterForNotification=true
                     maxMessageFilterNumForNotification=64"""),
-            new Group(Kind.UNUSED, "There are no light topics and queues.", """
+            new Group(Kind.UNUSED, "Lite topics need no such tuning, and there are no other light queues.", """
                     enableLmqQuota=false enableLmqStats=false maxLmqConsumeQueueNum=20000 enableLiteEventMode=true
-                    liteEventCheckInterval=10000 liteTtlCheckInterval=120000 minLiteTTl=900000
-                    liteSubscriptionCheckInterval=120000 liteSubscriptionCheckTimeoutMills=180000
-                    maxLiteSubscriptionCount=100000 enableLitePopLog=false maxClientEventCount=100
+                    liteEventCheckInterval=10000 liteTtlCheckInterval=120000
+                    liteSubscriptionCheckInterval=120000
+                    enableLitePopLog=false maxClientEventCount=100
                     liteEventFullDispatchDelayTime=10000 liteEventFullDispatchDelayTimeForWildcardGroup=10000
                     liteLagLatencyCollectEnable=false liteLagLatencyMetricsEnable=false liteLagCountMetricsEnable=false
                     liteLagLatencyTopK=50"""),

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.dedup.internal.Deduplicator;
 import io.pharos.broker.dedup.internal.Original;
 import io.pharos.broker.send.internal.Deferral;
+import io.pharos.broker.send.internal.LiteAdmission;
 import io.pharos.broker.send.internal.StoreAnswers;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.takeover.internal.BatchTopics;
@@ -16,6 +17,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.message.BatchBody;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
@@ -56,6 +58,7 @@ public final class Sending {
     private final IntSupplier maxMessageBytes;
     private final SendObserver observer;
     private final HostShares newTopics;
+    private final LiteRouting lite = new LiteRouting();
     private volatile @Nullable Deferral deferral;
     private volatile @Nullable Deduplicator deduplicator;
 
@@ -115,6 +118,11 @@ public final class Sending {
     /** Honors the deduplication windows of topics from now on. Not part of the public API. */
     public void deduplicateBy(Deduplicator target) {
         deduplicator = target;
+    }
+
+    /** Accepts messages of lite topics from now on. Not part of the public API. */
+    public void admitLiteBy(LiteAdmission target) {
+        lite.admitBy(target);
     }
 
     /** The broker as message ids say it. */
@@ -186,6 +194,9 @@ public final class Sending {
         } else if (PriorityRouting.mayApply(message)) {
             message = PriorityRouting.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
         }
+        if (!isBack && LiteRouting.mayApply(sent)) {
+            message = lite.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
+        }
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         String uniqueKey = Objects.requireNonNull(key == null ? added : key);
         if (!isBack) {
@@ -230,6 +241,9 @@ public final class Sending {
     }
 
     private CompletableFuture<Appended> store(Message message, boolean wait) {
+        if (LiteRouting.isMarked(message)) {
+            return lite.append(List.of(message), wait);
+        }
         return Origin.DEDUP.source(message.preparedOffset()) < 0
                 ? store.append(message, wait)
                 : Objects.requireNonNull(deduplicator).append(List.of(message), wait);
@@ -315,11 +329,27 @@ public final class Sending {
                     part.properties(),
                     part.body()));
         }
+        return storeAll(messages, request, topic);
+    }
+
+    private CompletionStage<Reply> storeAll(List<Message> messages, SendMessage request, TopicConfig topic) {
+        if (LiteRouting.mayApply(request.properties())) {
+            throw illegal("a batch cannot name a lite topic; set " + LiteTopics.PROPERTY + " on each of its messages");
+        }
+        messages.replaceAll(
+                message -> LiteRouting.mayApply(message.properties()) ? lite.apply(message, topic, false) : message);
         boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
         long window = windowFor(request, topic);
-        return window == 0
-                ? answer(store.appendAll(messages, wait), messages.get(0), null, 0, request)
-                : storeAllOnce(messages, request, window, wait);
+        if (window > 0) {
+            return storeAllOnce(messages, request, window, wait);
+        }
+        boolean hasLite = messages.stream().anyMatch(LiteRouting::isMarked);
+        return answer(
+                hasLite ? lite.append(messages, wait) : store.appendAll(messages, wait),
+                messages.get(0),
+                null,
+                0,
+                request);
     }
 
     private CompletionStage<Reply> storeAllOnce(

@@ -103,6 +103,7 @@ class BrokerConfigTest {
                         leaveRelaySeconds=35
                         listenPort=10911
                         litePullMessageEnable=true
+                        liteSubscriptionCheckTimeoutMills=180000
                         longPollingEnable=true
                         lostHostMillis=10000
                         manySilentSeconds=30
@@ -113,6 +114,7 @@ class BrokerConfigTest {
                         maxConnectionsPerPeer=0
                         maxHashSlotNum=5000000
                         maxIndexNum=20000000
+                        maxLiteSubscriptionCount=100000
                         maxMessageSize=4194304
                         maxMsgsNumBatch=64
                         maxRequestsPerSecondPerPeer=0
@@ -128,6 +130,7 @@ class BrokerConfigTest {
                         metricsPromExporterPort=5557
                         migrateAuthFromV1Enabled=false
                         minInSyncReplicas=2
+                        minLiteTTl=900000
                         msgTraceTopicName=RMQ_SYS_TRACE_TOPIC
                         operatorAllow=127.0.0.0/8;::1
                         operatorSigned=false

@@ -22,6 +22,8 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.SetQuota;
@@ -137,6 +139,10 @@ public final class BrokerRequests {
             PopNotification.SPEC,
             PollingInfo.SPEC,
             BatchAck.SPEC,
+            PopLiteMessage.SPEC,
+            PopLiteMessage.AWAIT,
+            ChangeLiteSubscriptions.SPEC,
+            NotifyUnsubscribeLite.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,
             UserRequest.DELETE,

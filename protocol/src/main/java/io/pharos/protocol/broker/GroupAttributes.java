@@ -3,7 +3,9 @@ package io.pharos.protocol.broker;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.route.Names;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,6 +22,21 @@ final class GroupAttributes {
     static Map<String, String> apply(GroupConfig request, Map<String, String> before) {
         Map<String, Set<String>> allowed = new TreeMap<>();
         allowNumber(allowed, request, Priorities.FACTOR_ATTRIBUTE, 0, Priorities.MAX_FACTOR);
+        String parent = requested(request, LiteGroup.BIND_TOPIC, "any");
+        String problem = Names.topicProblem(parent);
+        if (problem != null) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group [" + request.name() + "]: attribute[" + LiteGroup.BIND_TOPIC + "] refused: " + problem);
+        }
+        allowed.put(LiteGroup.BIND_TOPIC, Set.of(parent));
+        allowed.put(LiteGroup.MODEL, Set.of("Shared", "Exclusive"));
+        allowed.put(LiteGroup.RESET_ON_EVICTION, Set.of("true", "false"));
+        allowed.put(LiteGroup.RESET_ON_UNSUBSCRIBE, Set.of("true", "false"));
+        String wildcard = requested(request, LiteGroup.WILDCARD, "true");
+        allowed.put(LiteGroup.WILDCARD, Set.of(wildcard.length() <= LiteTopics.MAX_NAME_CHARS ? wildcard : "true"));
+        allowNumber(allowed, request, LiteGroup.QUOTA, -1, Integer.MAX_VALUE);
+        allowNumber(allowed, request, LiteGroup.MAX_EVENTS, -1, Integer.MAX_VALUE);
         return AttributeChanges.apply("group [" + request.name() + "]", before, request.attributes(), allowed);
     }
 

@@ -28,22 +28,30 @@ import io.pharos.remoting.RequestTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of pop consumers. */
 public final class PopHandlers {
     private final PopService service;
     private final PullObserver observer;
     private final AccessGuard guard;
+    private volatile @Nullable LiteReceipts lite;
 
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(PopService service, PullObserver observer, AccessGuard guard) {
         this.guard = guard;
         this.service = service;
         this.observer = observer;
+    }
+
+    /** Sets what serves the receipts that name a lite topic. */
+    public void serveLiteBy(LiteReceipts receipts) {
+        lite = receipts;
     }
 
     /** {@code disk} runs peeks. */
@@ -123,6 +131,9 @@ public final class PopHandlers {
     }
 
     private CompletionStage<Reply> ack(AckMessage request) {
+        if (request.liteTopic() != null) {
+            return Objects.requireNonNull(lite).ack(request).thenApply(done -> Reply.OK);
+        }
         return service.ack(
                         queueOf(request),
                         List.of(request.offset()),
@@ -147,18 +158,21 @@ public final class PopHandlers {
         AckMessage delivery = request.delivery();
         PopReceipt receipt = delivery.receipt();
         long expected = RenewLease.conditionOf(exchange.command().ext());
-        if (expected != RenewLease.ANY) {
+        boolean isLite = delivery.liteTopic() != null;
+        if (expected != RenewLease.ANY && !isLite) {
             service.checkVisibleAt(queueOf(delivery), delivery.offset(), receipt.popTime(), expected);
         }
-        return service.changeInvisibleTime(
+        CompletableFuture<Long> changed = isLite
+                ? Objects.requireNonNull(lite).changeInvisibleTime(request, expected)
+                : service.changeInvisibleTime(
                         queueOf(delivery),
                         delivery.offset(),
                         receipt.popTime(),
                         request.invisibleMillis(),
-                        request.suspend())
-                .thenApply(visibleAt -> Reply.ok(new ChangeInvisibleTime.Answer(
-                                receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId())
-                        .toExt()));
+                        request.suspend());
+        return changed.thenApply(visibleAt -> Reply.ok(new ChangeInvisibleTime.Answer(
+                        receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId())
+                .toExt()));
     }
 
     private CompletionStage<Reply> awaitMessages(PopNotification request, Exchange exchange) {

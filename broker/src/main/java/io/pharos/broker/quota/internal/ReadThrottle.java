@@ -1,6 +1,7 @@
 package io.pharos.broker.quota.internal;
 
 import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopLiteMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
@@ -74,6 +75,21 @@ public final class ReadThrottle {
             var answer = new PopMessage.Answer(shared.clock().wallMillis(), pop.invisibleMillis(), 0, 0, null, null);
             return new Reply(PopCodes.POLLING_TIMEOUT, reason, answer.toExt(), Command.NO_BODY);
         }));
+    }
+
+    /** As a pop from the parent topic. */
+    public CompletionStage<Reply> pop(PopLiteMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        return admit(new Read(
+                pop.topic(),
+                exchange,
+                handler,
+                MAX_POP_DELAY_NANOS,
+                pop.pollMillis(),
+                reason -> new Reply(
+                        PopCodes.POLLING_TIMEOUT,
+                        reason,
+                        new PopLiteMessage.Answer(0, 0, null).toExt(),
+                        Command.NO_BODY)));
     }
 
     private List<Usage> usages(Read read) {

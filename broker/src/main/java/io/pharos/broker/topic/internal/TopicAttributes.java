@@ -5,6 +5,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 public final class TopicAttributes {
     /** Attributes and their values of which this broker does what they say. Source: the original's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
-            "message.type", Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "MIXED"),
+            "message.type",
+                    Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED"),
             "cleanup.policy", Set.of("DELETE"),
             "queue.type", Set.of("SimpleCQ"));
 
@@ -50,6 +52,7 @@ public final class TopicAttributes {
         Map<String, Set<String>> allowed = new TreeMap<>(ATTRIBUTES);
         allowed.put(name, Set.of(window));
         allowed.put(ReserveTime.ATTRIBUTE, Set.of(reserveTime(topic)));
+        allowed.put(LiteTopics.EXPIRATION_ATTRIBUTE, Set.of(checkedExpiration(topic)));
         return allowed;
     }
 
@@ -64,5 +67,18 @@ public final class TopicAttributes {
                             + "]; use a whole number of hours, or -1 for the broker's fileReservedTime");
         }
         return hours;
+    }
+
+    private static String checkedExpiration(TopicConfig topic) {
+        String name = LiteTopics.EXPIRATION_ATTRIBUTE;
+        String minutes =
+                topic.attributes().getOrDefault("+" + name, topic.attributes().getOrDefault(name, "-1"));
+        if (!minutes.matches("-1|0|[1-9][0-9]{0,4}") || Integer.parseInt(minutes) > LiteTopics.MAX_EXPIRATION_MINUTES) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic[" + topic.name() + "]: attribute[" + name + "] cannot be [" + Quoted.bounded(minutes)
+                            + "]; use up to " + LiteTopics.MAX_EXPIRATION_MINUTES + " minutes, or -1 for never");
+        }
+        return minutes;
     }
 }

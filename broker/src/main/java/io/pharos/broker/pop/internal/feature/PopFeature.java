@@ -19,6 +19,7 @@ import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.PopProgress;
 import io.pharos.broker.pop.internal.AssignmentHandlers;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.pop.internal.LiteReceipts;
 import io.pharos.broker.pop.internal.PopHandlers;
 import io.pharos.broker.pop.internal.PopRules;
 import io.pharos.broker.pop.internal.PopService;
@@ -26,7 +27,6 @@ import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.broker.pull.PullRules;
 import io.pharos.broker.pull.internal.feature.PullFeature;
 import io.pharos.broker.queue.internal.LongPolls;
-import io.pharos.broker.request.internal.AccessGuard;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.send.Retrying;
@@ -61,6 +61,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -82,12 +83,14 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     private final ClientsFeature clients;
     private final PullRules pullRules;
     private final Retrying retrying;
-    private final Statistics statistics;
+
     private final ClusterClient cluster;
     private final Threads threads;
     private final PopService service;
     private final RequestModes modes;
-    private final AccessGuard guard;
+    private final PopHandlers handlers;
+    private volatile BiFunction<String, @Nullable String, CompletableFuture<?>> forgetLite =
+            (group, topic) -> CompletableFuture.completedFuture(null);
 
     /**
      * The threads that it runs on.
@@ -110,7 +113,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
             ClusterClient cluster,
             Threads threads) {
         config = context.config();
-        guard = context.guard();
+
         store = storage.store();
         this.topics = topics;
         this.groups = groups;
@@ -118,7 +121,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         this.clients = clients;
         pullRules = pull.pulling().rules();
         this.retrying = retrying;
-        this.statistics = statistics;
+
         this.cluster = cluster;
         this.threads = threads;
         long heap = context.memory().heapBytes();
@@ -138,6 +141,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                         pull.filters(),
                         limits,
                         context.noise()));
+        handlers = new PopHandlers(service, statistics, context.guard());
         modes = new RequestModes(
                 config.get().configFolder().resolve("messageRequestMode.json"), FileOps.system(), storage.state());
     }
@@ -204,7 +208,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                 client(GetAllRequestModes.SPEC, Action.LIST)
                         .onAll(Resource.Kind.GROUP, Resource.Kind.TOPIC)
                         .onAnyReplica());
-        new PopHandlers(service, statistics, guard).enter(table, threads.reading);
+        handlers.enter(table, threads.reading);
         new AssignmentHandlers(
                         modes,
                         clients.names(),
@@ -217,6 +221,17 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
                                 config.get().whole(BrokerKeys.DEFAULT_POP_SHARE_QUEUE_NUM),
                                 config.get().get(BrokerKeys.SERVER_LOAD_BALANCER_ENABLE)))
                 .enter(table, broker.pool(Pool.ADMIN));
+    }
+
+    /** Passes on the receipts that name a lite topic, and the removal of a group's progress in a topic or in all. */
+    public void serveLiteBy(LiteReceipts receipts, BiFunction<String, @Nullable String, CompletableFuture<?>> forget) {
+        handlers.serveLiteBy(receipts);
+        forgetLite = forget;
+    }
+
+    /** Returns a topic, or throws {@link RequestFailed} if a group may not read it. */
+    public TopicConfig checkReadable(String group, String topic) {
+        return pullRules.checkReadable(group, topic, null, store);
     }
 
     public PopService service() {
@@ -249,6 +264,7 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
     public void forget(String group, @Nullable String topic) {
         try {
             service.forget(group, topic).join();
+            forgetLite.apply(group, topic).join();
             if (topic == null) {
                 modes.deleteGroup(group).join();
             }

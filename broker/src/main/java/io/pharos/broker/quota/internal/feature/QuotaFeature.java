@@ -31,6 +31,7 @@ import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GetGroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.PeekMessage;
+import io.pharos.protocol.broker.PopLiteMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PullMessage;
@@ -62,6 +63,7 @@ public final class QuotaFeature implements Feature {
             PullMessage.SPEC,
             PullMessage.LITE,
             PopMessage.SPEC,
+            PopLiteMessage.SPEC,
             PeekMessage.SPEC,
             PopNotification.SPEC,
             GrpcCall.PRODUCER,
@@ -177,6 +179,9 @@ public final class QuotaFeature implements Feature {
         }
         if (servedHere && request instanceof PullMessage pull) {
             return reads.pull(pull, exchange, next);
+        }
+        if (servedHere && request instanceof PopLiteMessage lite && !lite.awaitOnly()) {
+            return reads.pop(lite, exchange, next);
         }
         return servedHere && request instanceof PopMessage pop ? reads.pop(pop, exchange, next) : next.get();
     }

@@ -23,6 +23,7 @@ import io.pharos.broker.send.SendHandlers;
 import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
+import io.pharos.broker.send.internal.LiteAdmission;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
@@ -130,6 +131,10 @@ public final class SendFeature implements Feature {
 
     public void deduplicateBy(Deduplicator deduplicator) {
         sending.deduplicateBy(deduplicator);
+    }
+
+    public void admitLiteBy(LiteAdmission admission) {
+        sending.admitLiteBy(admission);
     }
 
     public Retrying retrying() {

@@ -1,0 +1,35 @@
+package io.pharos.broker.lite.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import java.util.concurrent.Executor;
+
+/**
+ * The parts that the services of lite topics share.
+ *
+ * @param memory counts the bytes of cursors, leases and subscriptions
+ */
+record LiteContext(
+        LiteState state,
+        LiteLog log,
+        StateWriter writer,
+        QueueSource source,
+        LiteRules rules,
+        LiteService.Setup setup,
+        MemoryAccount memory) {
+    Clock clock() {
+        return setup.clock();
+    }
+
+    Executor loop() {
+        return setup.loop();
+    }
+
+    static RequestFailed unreadable(Throwable failure) {
+        return new RequestFailed(ResponseCode.SYSTEM_ERROR, "the store cannot be read: " + failure.getMessage());
+    }
+}

@@ -1,0 +1,364 @@
+package io.pharos.broker.lite.internal;
+
+import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.frame.RequestFailed;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the pops of one group in one parent. It keeps the names that may have something to deliver in an {@link Inbox}
+ * for each client, so a pop never scans idle names. Runs on the loop.
+ */
+final class LitePoller {
+    private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** Bounds how long the state is locked. */
+    private static final int NAMES_PER_TURN = 4_096;
+
+    /** A front end cannot cancel a request that only waits, so a client's oldest ones end early. */
+    private static final int MAX_AWAITING = 64;
+
+    private final LiteContext context;
+    private final String group;
+    private final String topic;
+    private final boolean wildcard;
+    private final Map<String, Inbox> inboxes = new HashMap<>();
+
+    /** The inboxes that have both polls and names. */
+    private final Set<Inbox> due = new LinkedHashSet<>();
+
+    /** Names that a pop is reading or leasing. */
+    private final Set<Integer> busy = new HashSet<>();
+
+    private final List<Integer> stalled = new ArrayList<>();
+    private long nextVisibleAt;
+    private boolean scheduled;
+    private boolean closed;
+
+    LitePoller(LiteContext context, String group, String topic, boolean wildcard) {
+        this.context = context;
+        this.group = group;
+        this.topic = topic;
+        this.wildcard = wildcard;
+    }
+
+    boolean isWildcard() {
+        return wildcard;
+    }
+
+    boolean isIdle() {
+        return inboxes.isEmpty() && busy.isEmpty();
+    }
+
+    void add(LitePoll poll) {
+        Inbox inbox = inboxOf(poll.request().clientId());
+        if (poll.request().awaitOnly() && inbox.waiting.size() >= MAX_AWAITING) {
+            inbox.waiting.stream()
+                    .filter(other -> other.request().awaitOnly()
+                            && other.request().clientId().equals(poll.request().clientId()))
+                    .findFirst()
+                    .filter(inbox.waiting::remove)
+                    .ifPresent(oldest -> oldest.result().complete(LitePopped.NOTHING));
+        }
+        if (poll.request().awaitOnly() || !repeat(poll, inbox)) {
+            inbox.waiting.add(poll);
+            serve(inbox);
+        }
+    }
+
+    private Inbox inboxOf(String client) {
+        Inbox inbox = inboxes.computeIfAbsent(wildcard ? "" : client, same -> {
+            Inbox created = new Inbox(wildcard);
+            synchronized (context.state()) {
+                Parent parent = context.state().view(topic);
+                (wildcard
+                                ? IntStream.range(0, parent.names.idLimit())
+                                : parent.view(group).subscribers.namesOf(client).stream()
+                                        .mapToInt(parent.names::find))
+                        .filter(parent.names::has)
+                        .forEach(created::add);
+            }
+            return created;
+        });
+        inbox.usedNanos = context.clock().monotonicNanos();
+        return inbox;
+    }
+
+    /** Delivers again what an earlier pop with the same attempt id has leased. Returns whether there is any. */
+    private boolean repeat(LitePoll poll, Inbox inbox) {
+        long attempt = poll.attempt();
+        boolean mayRepeat = attempt != 0 && (wildcard || inbox.lastAttempt == 0 || inbox.lastAttempt == attempt);
+        inbox.lastAttempt = attempt;
+        if (!mayRepeat) {
+            return false;
+        }
+        inbox.waiting.stream()
+                .filter(other -> !other.request().awaitOnly() && other.attempt() == attempt)
+                .forEach(abandoned -> abandoned.result().complete(LitePopped.NOTHING));
+        List<Offer> offers = new ArrayList<>();
+        synchronized (context.state()) {
+            Parent parent = context.state().view(topic);
+            int room = poll.request().maxMessages();
+            for (Map.Entry<Integer, LiteLease> lease :
+                    parent.view(group).leases().entrySet()) {
+                int id = lease.getKey();
+                if (room > 0
+                        && lease.getValue().attempt() == attempt
+                        && !busy.contains(id)
+                        && isSubscribed(parent, poll, id)) {
+                    room -= offer(
+                            parent,
+                            poll,
+                            id,
+                            Math.min(room, lease.getValue().slots().size()),
+                            offers);
+                }
+            }
+        }
+        if (!offers.isEmpty()) {
+            deliver(poll, offers);
+        }
+        return !offers.isEmpty();
+    }
+
+    /** A name may have something to deliver. The caller holds the state's lock, and calls {@link #serveDue} later. */
+    void changed(Parent parent, int id) {
+        GroupCursors cursors = parent.view(group);
+        if (!isAvailable(parent, cursors, id)) {
+            return;
+        }
+        List<String> clients = wildcard ? List.of("") : cursors.subscribers.clientsOf(parent.names.name(id));
+        int first = clients.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(clients.size());
+        for (int i = 0; i < clients.size(); i++) {
+            Inbox inbox = inboxes.get(clients.get((first + i) % clients.size()));
+            if (inbox != null) {
+                inbox.add(id);
+                if (!inbox.waiting.isEmpty()) {
+                    due.add(inbox);
+                }
+            }
+        }
+    }
+
+    /** A name that is not available now is passed to {@link #changed} when it becomes so. */
+    private boolean isAvailable(Parent parent, GroupCursors cursors, int id) {
+        if (!parent.names.has(id) || busy.contains(id)) {
+            return false;
+        }
+        LiteLease lease = cursors.lease(id);
+        if (lease == null) {
+            return cursors.cursor(id) < parent.names.end(id);
+        }
+        boolean held = lease.visibleAt() > context.clock().wallMillis();
+        nextVisibleAt = held ? Math.min(nextVisibleAt, lease.visibleAt()) : nextVisibleAt;
+        return !held;
+    }
+
+    private boolean isSubscribed(Parent parent, LitePoll poll, int id) {
+        return wildcard
+                || parent.view(group)
+                        .subscribers
+                        .namesOf(poll.request().clientId())
+                        .contains(parent.names.name(id));
+    }
+
+    void serveDue() {
+        List<Inbox> now = List.copyOf(due);
+        due.clear();
+        now.forEach(this::serve);
+    }
+
+    private void serve(Inbox inbox) {
+        while (!inbox.isEmpty() && !inbox.waiting.isEmpty()) {
+            LitePoll poll = inbox.waiting.remove();
+            if (!poll.isWanted()) {
+                poll.result().complete(LitePopped.NOTHING);
+            } else if (!tryServe(poll, inbox)) {
+                inbox.waiting.addFirst(poll);
+                if (!inbox.isEmpty()) {
+                    serveLater(inbox);
+                    return;
+                }
+            }
+        }
+        LitePoll newest = inbox.waiting.peekLast();
+        if (newest != null && newest.isOverdue(context.clock().monotonicNanos())) {
+            inbox.waiting.removeLast().result().complete(LitePopped.NOTHING);
+        }
+    }
+
+    private void serveLater(Inbox inbox) {
+        due.add(inbox);
+        if (!scheduled) {
+            scheduled = true;
+            context.loop().execute(() -> {
+                scheduled = false;
+                serveDue();
+            });
+        }
+    }
+
+    /** Returns false if the poll must wait. */
+    private boolean tryServe(LitePoll poll, Inbox inbox) {
+        List<Offer> offers = new ArrayList<>();
+        try {
+            LiteGroup unused = context.rules().consumer(group, topic);
+            if (collect(poll, inbox, offers)) {
+                poll.result().complete(LitePopped.AVAILABLE);
+            }
+        } catch (RequestFailed refusal) {
+            poll.result().completeExceptionally(refusal);
+        }
+        if (!offers.isEmpty()) {
+            deliver(poll, offers);
+        }
+        return !offers.isEmpty() || poll.result().isDone();
+    }
+
+    /** Takes offers from an inbox. For a poll that only waits, returns whether there would be any. */
+    private boolean collect(LitePoll poll, Inbox inbox, List<Offer> offers) {
+        synchronized (context.state()) {
+            Parent parent = context.state().view(topic);
+            GroupCursors cursors = parent.view(group);
+            boolean mayGrow = cursors.leased() == 0 || context.memory().hasRoomFor(1);
+            int room = poll.request().maxMessages();
+            for (int turn = 0; turn < NAMES_PER_TURN && room > 0 && !inbox.isEmpty(); turn++) {
+                int id = inbox.remove();
+                if (!isAvailable(parent, cursors, id) || !isSubscribed(parent, poll, id)) {
+                    continue;
+                }
+                if (poll.request().awaitOnly()) {
+                    inbox.add(id);
+                    return true;
+                }
+                if (!mayGrow && cursors.lease(id) == null) {
+                    inbox.add(id);
+                    if (offers.isEmpty()) {
+                        context.memory()
+                                .require(
+                                        1,
+                                        PopCodes.POLLING_FULL,
+                                        "no further messages are delivered until others are acknowledged");
+                    }
+                    break;
+                }
+                room -= offer(parent, poll, id, room, offers);
+            }
+        }
+        return false;
+    }
+
+    /** Adds a name's offer, and returns how many messages it has. One that cannot be read fails a poll without others. */
+    private int offer(Parent parent, LitePoll poll, int id, int max, List<Offer> offers) {
+        LiteLease lease = parent.view(group).lease(id);
+        boolean repeats = lease != null && lease.attempt() != 0 && lease.attempt() == poll.attempt();
+        try {
+            Offer offer = Offer.of(
+                    parent,
+                    group,
+                    id,
+                    Math.min(max, poll.request().maxPerName()),
+                    context.rules().maxRetries(group),
+                    repeats);
+            offers.add(offer);
+            busy.add(id);
+            return offer.candidates().size();
+        } catch (IOException failure) {
+            stalled.add(id);
+            if (offers.isEmpty()) {
+                throw LiteContext.unreadable(failure);
+            }
+            return 0;
+        }
+    }
+
+    private void deliver(LitePoll poll, List<Offer> offers) {
+        LiteDelivery delivery = new LiteDelivery(context, poll, offers);
+        CompletableFuture<?> unused = delivery.start().whenComplete((popped, failure) -> {
+            synchronized (context.state()) {
+                for (int i = 0; i < offers.size(); i++) {
+                    int id = offers.get(i).id();
+                    busy.remove(id);
+                    if (delivery.hasStalled(i)) {
+                        stalled.add(id);
+                    } else {
+                        changed(context.state().view(topic), id);
+                    }
+                }
+            }
+            finish(poll, popped, failure);
+            serveDue();
+        });
+    }
+
+    private void finish(LitePoll poll, @Nullable LitePopped popped, @Nullable Throwable failure) {
+        if (popped == null) {
+            poll.result().completeExceptionally(failure);
+        } else if (closed || !popped.deliveries().isEmpty()) {
+            poll.result().complete(popped);
+        } else {
+            Inbox inbox = inboxOf(poll.request().clientId());
+            inbox.waiting.addFirst(poll);
+            due.add(inbox);
+        }
+    }
+
+    /** Notices expired leases, tries stalled names again, and ends overdue polls. */
+    void tick() {
+        synchronized (context.state()) {
+            Parent parent = context.state().view(topic);
+            if (context.clock().wallMillis() >= nextVisibleAt) {
+                nextVisibleAt = Long.MAX_VALUE;
+                parent.view(group).leases().keySet().forEach(id -> changed(parent, id));
+            }
+            stalled.forEach(id -> changed(parent, id));
+            stalled.clear();
+        }
+        serveDue();
+        long nowNanos = context.clock().monotonicNanos();
+        List<LitePoll> overdue = new ArrayList<>();
+        inboxes.entrySet().removeIf(client -> {
+            Inbox inbox = client.getValue();
+            if (!inbox.waiting.isEmpty() && !due.contains(inbox)) {
+                inbox.usedNanos = nowNanos;
+                inbox.waiting.removeIf(poll -> poll.isOverdue(nowNanos) && overdue.add(poll));
+            }
+            return inbox.waiting.isEmpty() && (nowNanos - inbox.usedNanos > IDLE_NANOS || !hasNames(client.getKey()));
+        });
+        overdue.forEach(poll -> poll.result().complete(LitePopped.NOTHING));
+    }
+
+    /** Clients without a subscription are not bounded in number, so they keep no inbox. */
+    private boolean hasNames(String client) {
+        synchronized (context.state()) {
+            return wildcard
+                    || !context.state()
+                            .view(topic)
+                            .view(group)
+                            .subscribers
+                            .namesOf(client)
+                            .isEmpty();
+        }
+    }
+
+    /** Ends all waiting polls, and holds no more. */
+    void close() {
+        closed = true;
+        List<Inbox> all = List.copyOf(inboxes.values());
+        inboxes.clear();
+        due.clear();
+        all.forEach(inbox -> inbox.waiting.forEach(poll -> poll.result().complete(LitePopped.NOTHING)));
+    }
+}

@@ -1,0 +1,90 @@
+package io.pharos.broker.lite.internal;
+
+import io.pharos.broker.memory.internal.MemoryAccount;
+import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.send.internal.LiteAdmission;
+import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.state.internal.StateLog;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.Appended;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks and stores the messages of lite topics. Thread-safe. */
+public final class LiteSends implements LiteAdmission {
+    private static final int RESERVE_BYTES = 128;
+
+    private final LiteService service;
+    private final LiteState state;
+    private final StateLog log;
+    private final MemoryAccount memory;
+
+    public LiteSends(LiteService service, StateLog log, MemoryBudget budget) {
+        this.service = service;
+        this.log = log;
+        state = service.context().state();
+        memory = budget.open("lite_topics", MemoryBudget.Kind.STORED, 1)
+                .countBy(() -> state.totals().nameBytes());
+    }
+
+    @Override
+    public Message admit(Message message, String name, TopicConfig topic) {
+        String problem =
+                LiteTopics.isParent(topic) ? LiteTopics.nameProblem(name) : LiteTopics.notAParent(topic.name());
+        int maxBytes = MessageProperties.MAX_BYTES - LiteRecords.MAX_ADDED_BYTES;
+        if (problem == null
+                && message.properties().length() > maxBytes / 3
+                && message.properties().getBytes(StandardCharsets.UTF_8).length > maxBytes) {
+            problem = "the properties of a lite topic's message may have " + maxBytes + " bytes";
+        }
+        if (problem != null) {
+            throw new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal: " + problem);
+        }
+        Parent parent = state.parents().get(topic.name());
+        LiteIndex index = parent == null ? null : parent.index;
+        String failure = index == null ? null : index.writeFailure();
+        if (failure != null) {
+            throw new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "the index of lite topics cannot be written: " + failure + "; check the broker's disk");
+        }
+        // The lock is taken only while the budget is used up.
+        if (!memory.hasRoomFor(RESERVE_BYTES) && !exists(topic.name(), name)) {
+            memory.require(RESERVE_BYTES, LiteTopics.TOO_MANY_NAMES, "lite topic[" + name + "] was not created");
+        }
+        log.requireLevel(service.component());
+        return new Message(
+                message.topic(),
+                message.queueId(),
+                message.flag(),
+                message.sysFlag(),
+                message.bornMillis(),
+                message.bornHost(),
+                message.reconsumeTimes(),
+                Origin.LITE.mark(0),
+                message.properties(),
+                message.body());
+    }
+
+    private boolean exists(String topic, String name) {
+        synchronized (state) {
+            return state.view(topic).names.find(name) != NameTable.NONE;
+        }
+    }
+
+    @Override
+    public CompletableFuture<Appended> append(List<Message> messages, boolean wait) {
+        CompletableFuture<Appended> appended = log.appendBatchUnapplied(messages, wait);
+        if (service.isPolled(messages.get(0).topic())) {
+            // Records that nobody waits for are applied a few milliseconds later.
+            CompletableFuture<Void> unused = log.applied();
+        }
+        return appended;
+    }
+}

@@ -1,0 +1,67 @@
+package io.pharos.broker.lite.internal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one lite topic would deliver now.
+ *
+ * @param lease the group's unacknowledged messages in it
+ * @param candidates in the order of their offsets
+ * @param exhausted whether the only candidate has used up its retries, and becomes a dead letter
+ */
+record Offer(
+        int id,
+        LiteChange.Key key,
+        int generation,
+        long cursor,
+        @Nullable LiteLease lease,
+        List<Candidate> candidates,
+        boolean exhausted) {
+    /** {@code entry} is null if retention has deleted the message. If it is a new one, so are all before it. */
+    record Candidate(long offset, int retries, @Nullable IndexEntry entry) {}
+
+    /**
+     * Looks up the next messages of a name that nobody else holds. The caller holds the state's lock.
+     *
+     * @param repeats whether the pop repeats the attempt that has leased the name
+     */
+    static Offer of(Parent parent, String group, int id, int max, int maxRetries, boolean repeats) throws IOException {
+        NameTable names = parent.names;
+        GroupCursors cursors = parent.view(group);
+        LiteLease lease = cursors.lease(id);
+        List<Candidate> candidates = new ArrayList<>();
+        boolean exhausted = false;
+        for (LiteLease.Slot slot : lease == null ? List.<LiteLease.Slot>of() : lease.slots()) {
+            int retries = LiteChange.Deliver.retries(slot, repeats);
+            if (exhausted || candidates.size() == max || (retries > maxRetries && !candidates.isEmpty())) {
+                break;
+            }
+            IndexEntry entry = parent.index().ceiling(names.tail(id), slot.offset());
+            candidates.add(new Candidate(
+                    slot.offset(), retries, entry != null && entry.offset() == slot.offset() ? entry : null));
+            exhausted = retries > maxRetries;
+        }
+        long cursor = cursors.cursor(id);
+        long to = Math.min(names.end(id), cursor + max - candidates.size());
+        if (!exhausted
+                && to > cursor
+                && (lease == null || candidates.size() == lease.slots().size())) {
+            List<IndexEntry> entries = parent.index().range(names.tail(id), cursor, to);
+            entries.forEach(entry -> candidates.add(new Candidate(entry.offset(), 0, entry)));
+            if (entries.isEmpty()) {
+                candidates.add(new Candidate(names.end(id) - 1, 0, null));
+            }
+        }
+        return new Offer(
+                id,
+                new LiteChange.Key(group, parent.topic, names.name(id)),
+                names.generation(id),
+                cursor,
+                lease,
+                candidates,
+                exhausted);
+    }
+}

@@ -1,0 +1,224 @@
+package io.pharos.broker.lite.internal.feature;
+
+import static io.pharos.broker.request.internal.RequestDescriptor.client;
+
+import io.pharos.base.EventLoop;
+import io.pharos.base.Scheduler;
+import io.pharos.broker.client.Clients;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.internal.LiteKeys;
+import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.group.Groups;
+import io.pharos.broker.lite.internal.LiteHandlers;
+import io.pharos.broker.lite.internal.LiteRules;
+import io.pharos.broker.lite.internal.LiteSends;
+import io.pharos.broker.lite.internal.LiteService;
+import io.pharos.broker.metrics.internal.TopicMetrics;
+import io.pharos.broker.pop.internal.feature.PopFeature;
+import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.send.internal.feature.SendFeature;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.broker.PopLiteMessage;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.LogLimiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lite topics: their sends, pops, subscriptions and expiry. */
+public final class LiteFeature implements Feature, LiteRules {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
+
+    private final FeatureContext context;
+    private final StorageFeature storage;
+    private final Topics topics;
+    private final Groups groups;
+    private final Clients clients;
+    private final PopFeature pops;
+    private final TopicMetrics meters;
+    private final LiteService service;
+    private final LiteHandlers handlers;
+    private final List<Scheduler.Cancellation> periodic = new CopyOnWriteArrayList<>();
+
+    /** Reads of the index may wait for the disk, so they do not share the thread of other pops. */
+    private final EventLoop loop = new EventLoop("lite");
+
+    /** The other features that it works with. */
+    public record Peers(Clients clients, LongPolls polls, SendFeature send, PopFeature pops, Statistics statistics) {}
+
+    public LiteFeature(
+            FeatureContext context,
+            StorageFeature storage,
+            Topics topics,
+            Groups groups,
+            Peers peers,
+            Executor reading) {
+        this.context = context;
+        this.storage = storage;
+        this.topics = topics;
+        this.groups = groups;
+        clients = peers.clients;
+        pops = peers.pops;
+        meters = new TopicMetrics(context.config().get(), topics);
+        service = new LiteService(
+                this.storage.state(),
+                peers.polls,
+                this,
+                new LiteService.Setup(
+                        storage.store().settings().root().resolve("lite"),
+                        context.clock(),
+                        loop,
+                        reading,
+                        context.memory(),
+                        new LiteService.Meters(
+                                meters.counter("pharos_lite_topics_expired_total", "Lite topics that have expired."),
+                                meters.counter(
+                                        "pharos_lite_expired_unconsumed_total",
+                                        "Unconsumed messages of lite topics that have expired."),
+                                meters.counter(
+                                        "pharos_lite_skipped_messages_total",
+                                        "Messages of lite topics that were deleted before their delivery.")),
+                        new LogLimiter(context.clock(), "lite topics", Duration.ofSeconds(10), 100),
+                        storage.state().snapshots()::touch));
+        handlers = new LiteHandlers(service, peers.statistics, context.guard());
+        peers.send.admitLiteBy(new LiteSends(service, storage.state(), context.memory()));
+        pops.serveLiteBy(handlers, service::forget);
+    }
+
+    @Override
+    public void contribute(Contributions broker) {
+        broker.state(service.component());
+        broker.masterService(service);
+        handlers.enter(broker.requests(
+                describe(PopLiteMessage.SPEC),
+                describe(PopLiteMessage.AWAIT),
+                client(ChangeLiteSubscriptions.SPEC, Action.SUB)
+                        .on(LiteFeature::resources)
+                        .relayed()));
+        broker.metrics(metrics -> {
+            meters.register(metrics);
+            metrics.gauge("pharos_lite_topics", "Lite topics.", service::names);
+            metrics.gauge("pharos_lite_subscriptions", "Pairs of client and lite topic.", service::subscriptionCount);
+            metrics.gauge(
+                    "pharos_lite_unacknowledged_messages",
+                    "Messages of lite topics without an ack.",
+                    service::unacknowledged);
+        });
+        broker.onStart(() -> {
+            Scheduler.Cancellation ticking = context.timer().every(TICK, service::tick);
+            Scheduler.Cancellation maintaining = context.timer().every(MAINTENANCE_PERIOD, service::maintain);
+            periodic.addAll(List.of(ticking, maintaining));
+        });
+        broker.onStop(StopStage.RELEASE, report -> service.releasePolls().join());
+        broker.onStop(StopStage.QUIESCE, report -> {
+            periodic.forEach(Scheduler.Cancellation::cancel);
+            loop.close();
+        });
+        broker.onStop(StopStage.PERSIST, report -> service.close());
+    }
+
+    private static RequestDescriptor<PopLiteMessage> describe(RequestSpec<PopLiteMessage> spec) {
+        return client(spec, Action.SUB)
+                .on(PopLiteMessage::group, PopLiteMessage::topic)
+                .waiting()
+                .relayed();
+    }
+
+    private static List<Resource> resources(ChangeLiteSubscriptions request) {
+        return request.changes().stream()
+                .flatMap(change -> Stream.of(Resource.group(change.group()), Resource.topic(change.topic())))
+                .distinct()
+                .toList();
+    }
+
+    public LiteService service() {
+        return service;
+    }
+
+    @Override
+    public LiteGroup consumer(String group, String topic) {
+        GroupConfig config = groups.find(group);
+        LiteGroup settings = LiteGroup.of(config);
+        if (settings == null || !settings.topic().equals(topic)) {
+            throw new RequestFailed(
+                    config == null ? ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST : ResponseCode.INVALID_PARAMETER,
+                    LiteGroup.notBound(group, topic));
+        }
+        if (!LiteTopics.isParent(pops.checkReadable(group, topic))) {
+            throw new RequestFailed(ResponseCode.INVALID_PARAMETER, LiteTopics.notAParent(topic));
+        }
+        return settings;
+    }
+
+    @Override
+    public Map<String, LiteGroup> groupsOf(String topic) {
+        Map<String, LiteGroup> bound = new TreeMap<>();
+        groups.all().forEach((name, config) -> {
+            LiteGroup settings = LiteGroup.of(config);
+            if (settings != null && settings.topic().equals(topic)) {
+                bound.put(name, settings);
+            }
+        });
+        return bound;
+    }
+
+    @Override
+    public @Nullable TopicConfig topic(String name) {
+        return topics.find(name);
+    }
+
+    @Override
+    public int maxRetries(String group) {
+        GroupConfig config = groups.find(group);
+        return config == null ? Integer.MAX_VALUE : Math.max(0, config.retryMaxTimes());
+    }
+
+    @Override
+    public CompletionStage<?> deadLetter(String group, long physicalOffset, String host) {
+        return pops.deadLetter(group, physicalOffset, host);
+    }
+
+    /** A client that misses the notice learns of it from its next COMPLETE_ADD. */
+    @Override
+    public void notifyEvicted(NotifyUnsubscribeLite notice) {
+        for (Connection connection : clients.connectionsOf(notice.clientId())) {
+            if (clients.member(notice.group(), connection.id()) != null) {
+                CompletableFuture<Void> unused = connection.notify(notice);
+            }
+        }
+    }
+
+    @Override
+    public Limits limits() {
+        BrokerConfig config = context.config().get();
+        return new Limits(
+                config.get(LiteKeys.MAX_SUBSCRIPTIONS),
+                config.get(LiteKeys.SUBSCRIPTION_TIMEOUT),
+                config.get(LiteKeys.MIN_LIFETIME));
+    }
+}

@@ -1,0 +1,16 @@
+package io.pharos.broker.send.internal;
+
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.Appended;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Accepts the messages that name a lite topic. Its methods throw {@link RequestFailed} or {@link StoreRefused}. */
+public interface LiteAdmission {
+    /** Checks a message, and marks it so that every replica adds it to its lite topic. */
+    Message admit(Message message, String name, TopicConfig topic);
+
+    /** Stores messages of one queue, of which some are marked. */
+    CompletableFuture<Appended> append(List<Message> messages, boolean wait);
+}
