@@ -11,10 +11,13 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -25,12 +28,14 @@ final class Brokers {
 
     private final BrokerCore core;
     private final String ownName;
+    private final RecentRoutes recentRoutes;
 
     /** A replica under a controller relays requests itself, but a slave with a fixed role refuses them. */
     private final boolean fixedSlave;
 
     Brokers(BrokerCore core) {
         this.core = core;
+        recentRoutes = new RecentRoutes(core);
         ownName = core.config().get(BrokerKeys.BROKER_NAME);
         fixedSlave = core.config().get(BrokerKeys.BROKER_ROLE).equals("SLAVE")
                 && !core.config().get(ReplicationKeys.CONTROLLER_MODE);
@@ -73,6 +78,22 @@ final class Brokers {
                 })
                 .thenApply(response ->
                         checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
+    }
+
+    /** The names of the broker groups that have a master for a topic, sorted. This one alone if that is not known. */
+    CompletableFuture<List<String>> serving(String topic) {
+        return (core.topic(topic) == null ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic))
+                .thenApply(route -> {
+                    List<String> names = route.stream()
+                            .flatMap(known -> known.queues().stream()
+                                    .filter(queues -> (queues.permission() & Permission.READ) != 0)
+                                    .map(QueueData::brokerName)
+                                    .filter(name -> name.equals(ownName)
+                                            || masterOf(known, name).isPresent()))
+                            .sorted()
+                            .toList();
+                    return names.isEmpty() ? List.of(ownName) : names;
+                });
     }
 
     /** Serves a request in this broker. */

@@ -21,6 +21,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
@@ -238,6 +239,11 @@ final class ClientSession implements VerifiedConnection {
     /** Fails unless a transaction check is written to an open stream, so that the broker does not count it. */
     @Override
     public CompletableFuture<Void> notify(Request request) {
+        if (request instanceof NotifyUnsubscribeLite evicted) {
+            TelemetryCommand.Builder command = TelemetryCommand.newBuilder();
+            command.getNotifyUnsubscribeLiteCommandBuilder().setLiteTopic(evicted.liteTopic());
+            return send(command) ? CompletableFuture.completedFuture(null) : unreachable();
+        }
         // Pop needs no other notification, such as that of a rebalance.
         return request instanceof CheckTransactionState check && !deliver(check)
                 ? unreachable()

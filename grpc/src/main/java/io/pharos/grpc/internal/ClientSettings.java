@@ -13,9 +13,11 @@ import apache.rocketmq.v2.SubscriptionEntry;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class ClientSettings {
                 settings.setBackoffPolicy(
                         exponential(10, 1_000, 2).setMaxAttempts(attempts > 0 ? attempts : SEND_ATTEMPTS));
             }
-            case PUSH_CONSUMER, SIMPLE_CONSUMER -> {
+            case PUSH_CONSUMER, SIMPLE_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER -> {
                 String name = Resources.group(sent.getSubscription().getGroup());
                 sent.getSubscription().getSubscriptionsList().forEach(entry -> Resources.topic(entry.getTopic()));
                 GroupConfig group = Objects.requireNonNullElseGet(core.group(name), () -> GroupConfig.of(name));
@@ -63,6 +65,7 @@ final class ClientSettings {
                         .setFifo(group.consumeMessageOrderly())
                         .setReceiveBatchSize(PopMessage.MAX_MESSAGES)
                         .setLongPollingTimeout(Resources.duration(LONG_POLL_MILLIS));
+                completeLite(settings, group);
                 settings.setBackoffPolicy(retryPolicy(group, sent.getUserAgent().getLanguage())
                         .setMaxAttempts((int) Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L)));
             }
@@ -73,6 +76,28 @@ final class ClientSettings {
                                 + " is not supported; use a producer, a push consumer or a simple consumer");
         }
         return settings.build();
+    }
+
+    /** A lite group and a lite client require each other. */
+    private static void completeLite(Settings.Builder settings, GroupConfig group) {
+        LiteGroup lite = LiteGroup.of(group);
+        boolean isLiteClient = settings.getClientType() == ClientType.LITE_PUSH_CONSUMER
+                || settings.getClientType() == ClientType.LITE_SIMPLE_CONSUMER;
+        if (isLiteClient != (lite != null)) {
+            throw new ApiException(
+                    Code.ILLEGAL_CONSUMER_GROUP,
+                    "group[" + group.name() + "] has "
+                            + (lite == null
+                                    ? "no attribute " + LiteGroup.BIND_TOPIC
+                                            + ", which a lite consumer needs; set it to the parent topic"
+                                    : "the attribute " + LiteGroup.BIND_TOPIC
+                                            + "; use a lite consumer, or another group"));
+        }
+        if (lite != null) {
+            settings.getSubscriptionBuilder()
+                    .setLiteSubscriptionQuota(lite.quota())
+                    .setMaxLiteTopicSize(LiteTopics.MAX_NAME_CHARS);
+        }
     }
 
     /** Only the values that the broker decides. The client's own fields may be large. */
@@ -90,6 +115,11 @@ final class ClientSettings {
                     .setFifo(completed.getSubscription().getFifo())
                     .setReceiveBatchSize(completed.getSubscription().getReceiveBatchSize())
                     .setLongPollingTimeout(completed.getSubscription().getLongPollingTimeout());
+            if (completed.getSubscription().hasLiteSubscriptionQuota()) {
+                part.getSubscriptionBuilder()
+                        .setLiteSubscriptionQuota(completed.getSubscription().getLiteSubscriptionQuota())
+                        .setMaxLiteTopicSize(LiteTopics.MAX_NAME_CHARS);
+            }
         }
         return part.build();
     }

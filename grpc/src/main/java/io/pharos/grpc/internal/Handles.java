@@ -20,22 +20,36 @@ final class Handles {
     private Handles() {}
 
     /** A receipt handle. It has no expiry time, so changing the invisible time keeps it valid. */
-    record Receipt(String group, String topic, PopReceipt receipt, long physicalOffset) {
+    record Receipt(
+            String group,
+            String topic,
+            PopReceipt receipt,
+            long physicalOffset,
+            @Nullable String liteTopic) {
         private static final int NUMBERS = 5;
 
+        Receipt(String group, String topic, PopReceipt receipt, long physicalOffset) {
+            this(group, topic, receipt, physicalOffset, null);
+        }
+
+        /** That of a lite topic starts with its name and a slash. */
         String text() {
-            return seal(
-                    group + " " + topic,
-                    receipt.brokerName(),
-                    receipt.retryFlag(),
-                    receipt.queueId(),
-                    receipt.offset(),
-                    receipt.popTime(),
-                    physicalOffset);
+            String prefix = liteTopic == null ? "" : liteTopic + "/";
+            return prefix
+                    + seal(
+                            prefix + group + " " + topic,
+                            receipt.brokerName(),
+                            receipt.retryFlag(),
+                            receipt.queueId(),
+                            receipt.offset(),
+                            receipt.popTime(),
+                            physicalOffset);
         }
 
         static Receipt parse(String group, String topic, String text) {
-            Fields fields = open(group + " " + topic, text, NUMBERS);
+            int slash = text.lastIndexOf('/', text.indexOf(SEPARATOR));
+            Fields fields =
+                    open(text.substring(0, slash + 1) + group + " " + topic, text.substring(slash + 1), NUMBERS);
             if (fields == null) {
                 throw new ApiException(
                         Code.INVALID_RECEIPT_HANDLE,
@@ -53,7 +67,7 @@ final class Handles {
                     fields.brokerName,
                     (int) fields.number(1),
                     offset);
-            return new Receipt(group, topic, receipt, fields.number(4));
+            return new Receipt(group, topic, receipt, fields.number(4), slash < 0 ? null : text.substring(0, slash));
         }
 
         String brokerName() {
@@ -61,7 +75,9 @@ final class Handles {
         }
 
         AckMessage ack() {
-            return AckMessage.of(group, topic, receipt);
+            return liteTopic == null
+                    ? AckMessage.of(group, topic, receipt)
+                    : new AckMessage(group, topic, 0, receipt.offset(), receipt, liteTopic);
         }
     }
 

@@ -6,6 +6,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A checked message of a producer, in the broker's terms. The limits are those of Apache RocketMQ's proxy.
@@ -55,6 +57,8 @@ record IncomingMessage(Message message, MessageType type, String properties) {
                 throw new ApiException(Code.BAD_REQUEST, "the priority must not be negative");
             }
             add(text, Priorities.PROPERTY, Integer.toString(system.getPriority()));
+        } else if (type == MessageType.LITE) {
+            add(text, LiteTopics.PROPERTY, Resources.liteTopic(system.getLiteTopic()));
         } else if (type == MessageType.TRANSACTION) {
             addTransaction(text, message);
         }
@@ -64,6 +68,16 @@ record IncomingMessage(Message message, MessageType type, String properties) {
                 ReservedProperties.TRACE_CONTEXT,
                 plain(system.getTraceContext(), Code.BAD_REQUEST, "the trace context"));
         return new IncomingMessage(message, type, text.toString());
+    }
+
+    /** The message group or lite topic that keeps it in order with others; null for none. */
+    @Nullable
+    String orderingKey() {
+        return switch (type) {
+            case FIFO -> message.getSystemProperties().getMessageGroup();
+            case LITE -> message.getSystemProperties().getLiteTopic();
+            default -> null;
+        };
     }
 
     /** The request that stores it. gRPC producers have no group, so the topic's name stands in. */
@@ -92,9 +106,7 @@ record IncomingMessage(Message message, MessageType type, String properties) {
 
     private static MessageType typeOf(SystemProperties system) {
         MessageType declared = system.getMessageType();
-        if (!system.getLiteTopic().isEmpty() || declared == MessageType.LITE) {
-            throw new ApiException(Code.UNSUPPORTED, "this broker has no lite topics");
-        }
+
         List<MessageType> implied = new ArrayList<>(1);
         if (!system.getMessageGroup().isEmpty()) {
             implied.add(MessageType.FIFO);
@@ -105,6 +117,9 @@ record IncomingMessage(Message message, MessageType type, String properties) {
         if (system.hasPriority()) {
             implied.add(MessageType.PRIORITY);
         }
+        if (!system.getLiteTopic().isEmpty()) {
+            implied.add(MessageType.LITE);
+        }
         MessageType plain = declared == MessageType.TRANSACTION ? declared : MessageType.NORMAL;
         MessageType actual = implied.isEmpty() ? plain : implied.get(0);
         if (implied.size() > 1 || (declared != actual && declared != MessageType.MESSAGE_TYPE_UNSPECIFIED)) {
@@ -112,7 +127,7 @@ record IncomingMessage(Message message, MessageType type, String properties) {
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
                     "a message of type " + declared + " has the fields of " + (implied.isEmpty() ? plain : implied)
                             + "; only FIFO messages have a message group, only DELAY messages a delivery timestamp,"
-                            + " and only PRIORITY messages a priority");
+                            + " only PRIORITY messages a priority, and only LITE messages a lite topic");
         }
         return actual;
     }

@@ -48,6 +48,7 @@ final class MessagingApi {
     private final Producing producing;
     private final Receiving receiving;
     private final Acknowledging acknowledging;
+    private final LiteSubscribing lite;
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     private final Map<String, Map<Code, LongAdder>> responses = new ConcurrentHashMap<>();
@@ -60,6 +61,7 @@ final class MessagingApi {
         routes = new Routes(core, brokers);
         producing = new Producing(core, brokers, sessions, statuses);
         receiving = new Receiving(core, brokers, sessions, inflating);
+        lite = new LiteSubscribing(core, brokers, sessions);
         acknowledging = new Acknowledging(brokers, sessions, statuses, new Traces(core));
         core.metrics()
                 .counters(
@@ -101,7 +103,8 @@ final class MessagingApi {
                 MessagingServiceGrpc.getNotifyClientTerminationMethod(),
                 (request, caller) -> brokers.admit(
                                 caller, GrpcCall.of(request.getGroup().getName(), List.of()))
-                        .thenCompose(admitted -> sessions.terminate(caller)),
+                        .thenRun(() -> lite.leave(request.getGroup().getName(), caller))
+                        .thenCompose(left -> sessions.terminate(caller)),
                 NotifyClientTerminationResponse::getStatus);
     }
 
@@ -124,8 +127,7 @@ final class MessagingApi {
                 ForwardMessageToDeadLetterQueueResponse::getStatus);
         unary(
                 MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),
-                (request, caller) -> CompletableFuture.failedFuture(
-                        new ApiException(Code.NOT_IMPLEMENTED, "this broker has no lite topics; use ordinary ones")),
+                lite::sync,
                 SyncLiteSubscriptionResponse::getStatus);
         singleRequest(MessagingServiceGrpc.getReceiveMessageMethod(), this::receive);
         service.addMethod(

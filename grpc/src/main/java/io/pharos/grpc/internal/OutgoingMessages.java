@@ -11,6 +11,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.pharos.client.internal.BodyCodec;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageId;
@@ -23,6 +24,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Converts stored records into the API's messages. */
@@ -85,6 +87,9 @@ final class OutgoingMessages {
                     system.setPriority(priority).setMessageType(MessageType.PRIORITY);
                 }
             }
+            case LiteTopics.PROPERTY -> system.setLiteTopic(value).setMessageType(MessageType.LITE);
+            case LiteTopics.OFFSET ->
+                system.setQueueOffset(Objects.requireNonNullElse(Longs.tryParse(value), system.getQueueOffset()));
             case MessageProperties.HALF -> system.setMessageType(MessageType.TRANSACTION);
             case MessageProperties.TIMER_DELIVER_MILLIS, MessageProperties.TIMER_DUE -> {
                 Long due = Longs.tryParse(value);

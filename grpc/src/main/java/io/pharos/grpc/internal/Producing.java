@@ -77,7 +77,7 @@ final class Producing {
             if (checked.type() == MessageType.TRANSACTION) {
                 sessions.of(caller).sendsHalfMessages(topic);
             }
-            needsRoute |= checked.type() == MessageType.FIFO;
+            needsRoute |= checked.orderingKey() != null;
             messages.add(checked);
         }
         return (needsRoute ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic))
@@ -109,8 +109,8 @@ final class Producing {
         for (int i = 0; i < messages.size(); i++) {
             IncomingMessage message = messages.get(i);
             MessageQueue target = targets.get(i);
-            // A FIFO message must not overtake an earlier one of the call.
-            CompletableFuture<SendResultEntry> stored = message.type() == MessageType.FIFO
+            // An ordered message must not overtake an earlier one of the call.
+            CompletableFuture<SendResultEntry> stored = message.orderingKey() != null
                     ? all.thenCompose(earlier -> store(message, target, caller))
                     : storeAnywhere(message, target, caller, route);
             all = all.thenAcceptBoth(stored, (earlier, entry) -> response.addEntries(entry));
@@ -127,9 +127,9 @@ final class Producing {
      */
     private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
         String topic = message.message().getTopic().getName();
-        boolean fifo = message.type() == MessageType.FIFO;
+        String key = message.orderingKey();
         List<QueueData> writable = writable(route);
-        if (own != null && !fifo && !isBypassed(route, writable)) {
+        if (own != null && key == null && !isBypassed(route, writable)) {
             return new MessageQueue(topic, brokers.ownName(), -1);
         }
         if (own != null && !core.cluster().hasNameServers()) {
@@ -141,13 +141,8 @@ final class Producing {
                     ? new ApiException(Code.TOPIC_NOT_FOUND, "topic[" + topic + "] has no route; create it first")
                     : new ApiException(Code.FORBIDDEN, "topic[" + topic + "] has no writable queue");
         }
-        int index = fifo
-                ? Hashing.consistentHash(
-                        message.message()
-                                .getSystemProperties()
-                                .getMessageGroup()
-                                .hashCode(),
-                        count)
+        int index = key != null
+                ? Hashing.consistentHash(key.hashCode(), count)
                 : ThreadLocalRandom.current().nextInt(count);
         int broker = 0;
         while (index >= writable.get(broker).writeQueues()) {

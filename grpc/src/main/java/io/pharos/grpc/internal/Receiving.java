@@ -9,6 +9,7 @@ import io.grpc.Deadline;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.LentBody;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** ReceiveMessage. Thread-safe. */
@@ -45,6 +47,7 @@ final class Receiving {
     private final ClientSessions sessions;
     private final Executor inflating;
     private final Traces traces;
+    private final LiteReceiving lite;
 
     Receiving(BrokerCore core, Brokers brokers, ClientSessions sessions, Executor inflating) {
         this.core = core;
@@ -52,6 +55,7 @@ final class Receiving {
         this.sessions = sessions;
         this.inflating = inflating;
         traces = new Traces(core);
+        lite = new LiteReceiving(core, brokers);
     }
 
     /**
@@ -70,17 +74,27 @@ final class Receiving {
         Renewals renewals = request.getAutoRenew() ? sessions.renewalsOf(caller) : null;
         String named = request.getMessageQueue().getBroker().getName();
         String brokerName = named.isEmpty() ? brokers.ownName() : named;
-        return brokers.call(caller, brokerName, pop.topic(), pop, Duration.ofMillis(pop.pollMillis()))
-                .thenCompose(reply -> {
-                    Delivery delivery = new Delivery(request, pop, brokerName, caller, reply);
-                    Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
-                            ? inflating
-                            : caller.connection().eventLoop();
-                    return CompletableFuture.completedFuture(delivery)
-                            .thenApplyAsync(same -> same.convert(memory, renewals), executor)
-                            .whenComplete(
-                                    (messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
-                });
+
+        CompletableFuture<Delivery> popped = LiteGroup.of(core.group(pop.group())) != null
+                ? lite.pop(caller, brokerName, pop, request.getAutoRenew())
+                        .thenApply(found -> new Delivery(
+                                request, caller, found.reply(), record -> found.receipt(pop.group(), record)))
+                : brokers.call(caller, brokerName, pop.topic(), pop, Duration.ofMillis(pop.pollMillis()))
+                        .thenApply(reply -> new Delivery(request, caller, reply, receipts(pop, brokerName, reply)));
+        return popped.thenCompose(delivery -> {
+            Executor executor = delivery.records.stream().anyMatch(OutgoingMessages::isCompressed)
+                    ? inflating
+                    : caller.connection().eventLoop();
+            return CompletableFuture.completedFuture(delivery)
+                    .thenApplyAsync(same -> same.convert(memory, renewals), executor)
+                    .whenComplete((messages, failure) -> delivery.finish(messages == null ? 0 : messages.size()));
+        });
+    }
+
+    private static Function<MessageRecord, Handles.Receipt> receipts(PopMessage pop, String brokerName, Reply reply) {
+        PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
+        return record -> new Handles.Receipt(
+                pop.group(), pop.topic(), answer.receipt(record, brokerName), record.physicalOffset());
     }
 
     private PopMessage popOf(ReceiveMessageRequest request, Caller caller, @Nullable Deadline deadline) {
@@ -142,7 +156,11 @@ final class Receiving {
         /** Whether the first message is large or cannot be converted, so that its delivery counts in any case. */
         private boolean firstCounts;
 
-        Delivery(ReceiveMessageRequest request, PopMessage pop, String brokerName, Caller caller, Reply popped) {
+        Delivery(
+                ReceiveMessageRequest request,
+                Caller caller,
+                Reply popped,
+                Function<MessageRecord, Handles.Receipt> receiptOf) {
             this.request = request;
             this.caller = caller;
             LentBody lent = popped.lent();
@@ -153,11 +171,7 @@ final class Receiving {
             reply = whole ? popped : popped.owned();
             records = (whole && lent != null ? lent.parts() : List.of(reply.body()))
                     .stream().flatMap(part -> Records.of(part).stream()).toList();
-            PopMessage.Answer answer = PopMessage.Answer.from(reply.ext());
-            receipts = records.stream()
-                    .map(record -> new Handles.Receipt(
-                            pop.group(), pop.topic(), answer.receipt(record, brokerName), record.physicalOffset()))
-                    .toList();
+            receipts = records.stream().map(receiptOf).toList();
         }
 
         /** The first messages, as far as the client still waits and reads. */

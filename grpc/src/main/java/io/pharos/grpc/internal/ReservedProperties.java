@@ -1,5 +1,6 @@
 package io.pharos.grpc.internal;
 
+import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.Set;
 
 /** Property names that the broker interprets. */
@@ -22,7 +23,7 @@ final class ReservedProperties {
 
     /** Whether clients cannot set it as a user property. */
     static boolean isReserved(String name) {
-        return RESERVED.contains(name);
+        return RESERVED.contains(name) || name.equals(LiteTopics.DISPATCH);
     }
 
     /** Whether clients do not receive it as a user property. */

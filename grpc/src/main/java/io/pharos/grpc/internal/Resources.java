@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.Resource;
 import io.pharos.broker.group.Groups;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.route.Names;
 
 /** Checks and converts the API's small values. Namespaces are ignored, as by Apache RocketMQ's proxy. */
@@ -24,6 +25,14 @@ final class Resources {
             throw new ApiException(Code.ILLEGAL_TOPIC, problem);
         }
         return resource.getName();
+    }
+
+    static String liteTopic(String name) {
+        String problem = LiteTopics.nameProblem(name);
+        if (problem != null) {
+            throw new ApiException(Code.ILLEGAL_LITE_TOPIC, problem);
+        }
+        return name;
     }
 
     static String group(Resource resource) {

@@ -19,6 +19,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.net.InetAddresses;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
@@ -77,7 +78,7 @@ final class Routes {
     /** Every consumer pops from every broker. One of a FIFO group keeps a call open for each queue. */
     CompletableFuture<QueryAssignmentResponse> queryAssignment(QueryAssignmentRequest request) {
         GroupConfig group = core.group(Resources.group(request.getGroup()));
-        boolean fifo = group != null && group.consumeMessageOrderly();
+        boolean fifo = group != null && group.consumeMessageOrderly() && LiteGroup.of(group) == null;
         return queues(request.getTopic(), request.getEndpoints()).thenApply(queues -> {
             List<Assignment> assignments = queues.stream()
                     .filter(queue ->
@@ -209,7 +210,8 @@ final class Routes {
     /** By a topic's attribute {@code message.type}. A topic without one accepts all types that need no such topic. */
     static List<MessageType> acceptedTypes(String attribute) {
         return switch (attribute) {
-            case "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY" -> List.of(MessageType.valueOf(attribute));
+            case "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE" ->
+                List.of(MessageType.valueOf(attribute));
             default -> List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
         };
     }

@@ -7,6 +7,7 @@ import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.ListDenials;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.remoting.LogLimiter;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,6 +97,8 @@ final class Statuses {
             case ResponseCode.SUBSCRIPTION_PARSE_FAILED -> Code.ILLEGAL_FILTER_EXPRESSION;
             case PopCodes.NO_MESSAGE -> Code.INVALID_RECEIPT_HANDLE;
             case PopCodes.POLLING_TIMEOUT -> Code.MESSAGE_NOT_FOUND;
+            case LiteTopics.TOO_MANY_NAMES -> Code.LITE_TOPIC_QUOTA_EXCEEDED;
+            case LiteTopics.TOO_MANY_SUBSCRIPTIONS -> Code.LITE_SUBSCRIPTION_QUOTA_EXCEEDED;
             default -> Code.INTERNAL_SERVER_ERROR;
         };
     }

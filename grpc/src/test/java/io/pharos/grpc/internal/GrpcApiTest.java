@@ -294,9 +294,9 @@ class GrpcApiTest {
     void aStreamWithBadSettingsIsEnded() throws Exception {
         start();
         GrpcRig.Exchange<TelemetryCommand, TelemetryCommand> bad = telemetry(client);
-        bad.call.sendMessage(GrpcRig.settings(ClientType.LITE_PUSH_CONSUMER));
+        bad.call.sendMessage(GrpcRig.settings(ClientType.PULL_CONSUMER));
 
-        assertStatus(bad.next().getStatus(), Code.UNRECOGNIZED_CLIENT_TYPE, "LITE_PUSH_CONSUMER");
+        assertStatus(bad.next().getStatus(), Code.UNRECOGNIZED_CLIENT_TYPE, "PULL_CONSUMER");
         assertThat(bad.ended.join().getCode()).isEqualTo(io.grpc.Status.Code.INVALID_ARGUMENT);
     }
 

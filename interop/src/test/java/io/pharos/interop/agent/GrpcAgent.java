@@ -29,6 +29,7 @@ public final class GrpcAgent {
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final ClientConfiguration connection;
     private final Producer producer;
+    private final LiteOrders lite;
     private final Map<String, List<String>> pushed = new HashMap<>();
 
     private GrpcAgent(String endpoint) throws ClientException {
@@ -37,6 +38,7 @@ public final class GrpcAgent {
                 .setClientConfiguration(connection)
                 .setTransactionChecker(message -> TransactionResolution.COMMIT)
                 .build();
+        lite = new LiteOrders(connection, producer);
     }
 
     /** It signs if the system properties {@code access.key} and {@code secret.key} are set. */
@@ -80,6 +82,9 @@ public final class GrpcAgent {
             }
             case "pushed" -> {
                 return List.copyOf(pushed.get(words.get(1)));
+            }
+            case "lite" -> {
+                return lite.carryOut(words.subList(1, words.size()));
             }
             case "recall" -> producer.recallMessage(words.get(1), words.get(2));
             case "transact" -> transact(words.get(1), words.get(2), words.get(3));

@@ -13,6 +13,7 @@ import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.Producer;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.LiteClient;
 import io.pharos.interop.peer.PopPeers;
 import io.pharos.protocol.broker.ConsumeStats;
 import io.pharos.protocol.broker.CreateGroup;
@@ -246,6 +247,75 @@ abstract class GrpcClientCases {
                 new CreateTopic(new TopicConfig(name, 2, 2, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
         eventually().ignoreExceptions().until(() -> remoting.queues(name).size() == 2 * cluster.brokers.size());
         return name;
+    }
+
+    @Test
+    void litePushConsumersKeepTheOrderOfEachNameThroughRetriesAndSuspensions() {
+        String topic = liteParent("LitePush");
+        String group = liteGroup("lite-push", topic, "Exclusive");
+        LiteClient lite = clients.get("java").lite();
+        List<String> names = List.of("a", "b", "c", "d", "e", "f");
+        lite.push("first", group, topic);
+        names.forEach(name -> lite.subscribe("first", name));
+        for (String body : List.of("1", "fails", "suspends", "2")) {
+            names.forEach(name -> lite.send(topic, name, body));
+        }
+        lite.send(topic, "unsubscribed", "never");
+
+        for (String name : names) {
+            eventually().until(() -> lite.pushed("first").contains(name + "|2|1"));
+            assertThat(lite.pushed("first"))
+                    .filteredOn(message -> message.startsWith(name + "|"))
+                    .map(message -> message.substring(2))
+                    .containsExactly("1|1", "fails|1", "fails|2", "fails|3", "suspends|1", "suspends|1", "2|1");
+        }
+        assertThat(pull("%DLQ%" + group, names.size())).hasSameSizeAs(names);
+        assertThat(pull(topic, 25).stream()
+                        .map(message -> message.queue().brokerName())
+                        .distinct())
+                .hasSameSizeAs(cluster.brokers);
+
+        lite.push("second", group, topic);
+        lite.subscribe("second", "a");
+        lite.send(topic, "a", "3");
+        eventually().until(() -> lite.pushed("second").contains("a|3|1"));
+        assertThat(lite.pushed("first")).doesNotContain("a|3|1", "unsubscribed|never|1");
+        eventually().until(() -> !lite.names("first").contains("a"));
+    }
+
+    @Test
+    void aLiteSimpleConsumerReceivesTheNamesOfAllBrokers() {
+        String topic = liteParent("LiteSimple");
+        LiteClient lite = clients.get("java").lite();
+        List<String> names = List.of("a", "b", "c", "d", "e", "f");
+        List.of("0", "1", "2").forEach(body -> names.forEach(name -> lite.send(topic, name, body)));
+        lite.simple("simple", liteGroup("lite-simple", topic, "Shared"), topic);
+        names.forEach(name -> lite.subscribeAt("simple", name, 1));
+
+        List<String> seen = new ArrayList<>();
+        eventually().until(() -> seen.addAll(lite.receive("simple", TIMEOUT.toMillis())) && seen.size() >= 12);
+
+        for (String name : names) {
+            assertThat(seen)
+                    .filteredOn(message -> message.startsWith(name + "|"))
+                    .containsExactly(name + "|1|1", name + "|2|1");
+        }
+    }
+
+    String liteParent(String name) {
+        onAllBrokers(new CreateTopic(
+                new TopicConfig(name, 2, 2, 6, 0, false, "SINGLE_TAG", Map.of("+message.type", "LITE")),
+                "TBW102",
+                null));
+        eventually().ignoreExceptions().until(() -> remoting.queues(name).size() == 2 * cluster.brokers.size());
+        return name;
+    }
+
+    String liteGroup(String name, String topic, String model) {
+        String json = """
+            {"groupName": "%s", "attributes": {"+lite.bind.topic": "%s", "+lite.sub.model": "%s"}}""".formatted(name, topic, model);
+        onAllBrokers(new CreateGroup(GroupConfig.decode(StandardCharsets.UTF_8.encode(json))));
+        return group(name, false);
     }
 
     /** A group with two quick retries. */

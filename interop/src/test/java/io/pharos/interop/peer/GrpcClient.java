@@ -68,6 +68,10 @@ public final class GrpcClient {
         return order("pushed", group);
     }
 
+    public LiteClient lite() {
+        return new LiteClient(words -> agent.order(ORDER_SECONDS, words));
+    }
+
     private List<String> order(String... words) {
         return agent.order(ORDER_SECONDS, List.of(words));
     }
