@@ -176,9 +176,9 @@ final class Retention {
         expiry = topics;
     }
 
-    /** Whether records before the log's start may be unexpired. Thread-safe. */
+    /** Whether records before the log's start may be unexpired, and are in no second tier. Thread-safe. */
     boolean lacksUnexpired() {
-        return !isTiered() && log.start() > 0 && firstMillis > expiredBeforeMillis();
+        return log.start() > (isTiered() ? uploadedTo.getAsLong() : 0) && firstMillis > expiredBeforeMillis();
     }
 
     /** Whether the log's newest record has expired, or a second tier keeps the group's old records. Thread-safe. */

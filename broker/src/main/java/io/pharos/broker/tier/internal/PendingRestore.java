@@ -62,6 +62,11 @@ public final class PendingRestore {
                     link(file, copy.resolve(String.valueOf(file.getFileName())));
                 }
             }
+            TierState tier = new TierState();
+            tier.restore(Files.readAllBytes(copy.resolve(TierState.NAME)));
+            tier.catalog().skipTo(store.logStart());
+            Files.delete(copy.resolve(TierState.NAME));
+            Files.write(copy.resolve(TierState.NAME), TierState.encode(tier.catalog()));
             state.snapshots().install(copy, store.logEnd());
             appendMarker(store, state);
             LOG.info(

@@ -147,6 +147,9 @@ final class Uploader {
         Catalog catalog = log.catalog();
         long previous = catalog.uploadedTo();
         MessageStore store = context.store();
+        if (previous > 0 && previous < local.start()) {
+            LOG.warn("log was deleted before its upload, and the second tier lacks it from=[{}] to=[{}]", previous, local.start());
+        }
         Window window = new Window(local, store.localTier(), Math.max(previous, local.start()));
         window.extend(Math.min(limit, window.from() + windowBytes()), record -> {
             String topic = record.topic();

@@ -262,6 +262,11 @@ public final class Catalog {
         tombstones.replaceAll((key, tombstone) -> new Tombstone(0, tombstone.abandonedMillis));
     }
 
+    /** The log of a restored store starts at an offset, and has no records between that and the backup's. */
+    public void skipTo(long logStart) {
+        uploadedTo = logStart;
+    }
+
     /** A copy that later changes do not affect. No change may be applied meanwhile. */
     public Catalog copy() {
         Catalog copy = new Catalog();

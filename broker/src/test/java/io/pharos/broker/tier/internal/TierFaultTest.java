@@ -1,0 +1,359 @@
+package io.pharos.broker.tier.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.io.IOException;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.tier.Pack;
+import org.junit.jupiter.api.io.TempDir;
+import io.pharos.testkit.ManualClock;
+import org.junit.jupiter.api.Test;
+import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.Catalog;
+import java.util.HashMap;
+import java.util.Collections;
+import org.junit.jupiter.api.AfterEach;
+import io.pharos.broker.MessagingFixture;
+import io.pharos.store.Found;
+import java.time.Duration;
+import io.pharos.store.internal.tier.TierReader;
+import io.pharos.store.internal.object.S3Settings;
+import java.util.concurrent.Callable;
+import io.pharos.store.TagFilter;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
+import java.util.List;
+import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.object.ObjectInfo;
+import io.pharos.protocol.message.MessageRecord;
+import java.util.Random;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.queue.QueueKey;
+
+/** Kills, failovers and a failing bucket at each step of uploads and deletions. {@code -Dseed=N} repeats a run. */
+class TierFaultTest {
+    private static final boolean LONG = Boolean.getBoolean("long.runs");
+    private static final long SEED = Long.getLong("seed", LONG ? new Random().nextLong() : 1);
+    private static final List<String> WRITES = List.of("put packs", "put backups", "delete packs", "delete backups");
+    private static final Map<String, Duration> RETENTIONS =
+            Map.of("short", Duration.ofHours(1), "medium", Duration.ofHours(5), "long", Duration.ofDays(10_000));
+
+    @TempDir
+    Path folder;
+
+    private final ManualClock clock = new ManualClock();
+    private final Random random = new Random(SEED);
+    private final Map<QueueKey, List<Sent>> sent = new HashMap<>();
+    private final List<TierNode> nodes = new ArrayList<>();
+    private ObjectStore real;
+    private FaultyObjects bucket;
+    private TierNode master;
+    private TierNode slave;
+    private int restores;
+
+    private record Sent(String body, long millis, long endOffset) {}
+
+    @BeforeEach
+    void start() throws IOException {
+        real = ObjectStores.open("file://" + folder.resolve("bucket"), S3Settings.DEFAULTS);
+        bucket = new FaultyObjects(real);
+        master = node("first", "b");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(TierNode::close);
+    }
+
+    private TierNode node(String directory, String brokerName) throws IOException {
+        TierNode node = new TierNode(folder.resolve(directory), bucket, clock, brokerName, true);
+        node.retentions.putAll(RETENTIONS);
+        nodes.add(node);
+        return node;
+    }
+
+    private void send(int messages) {
+        for (int i = 0; i < messages; i++) {
+            QueueKey queue = new QueueKey(List.of("short", "medium", "long").get(i % 3), Integer.numberOfTrailingZeros(random.nextInt() | 32));
+            List<Sent> before = sent.computeIfAbsent(queue, first -> new ArrayList<>());
+            String body = queue + "#" + before.size() + "x".repeat(random.nextInt(600));
+            before.add(new Sent(body, clock.wallMillis(), master.send(queue.topic(), queue.queueId(), body).endOffset()));
+        }
+    }
+
+    @Test
+    void noMessageIsLostOrRepeatedAndNoObjectLeaks() throws IOException {
+        slave = node("second", "b");
+        slave.follow();
+        for (int i = 0; i < 3; i++) {
+            round(false);
+        }
+        List<Runnable> faults = new ArrayList<>();
+        for (int repetition = 0; repetition < (LONG ? 20 : 1); repetition++) {
+            for (String write : WRITES) {
+                for (FaultyObjects.Fault fault : FaultyObjects.Fault.values()) {
+                    faults.add(() -> bucket.arm(write, write.equals("put packs") ? random.nextInt(3) : 0, fault));
+                }
+            }
+        }
+        Collections.shuffle(faults, random);
+        for (Runnable fault : faults) {
+            fault.run();
+            round(random.nextBoolean());
+            bucket.disarm();
+            if (random.nextBoolean()) {
+                master.work();
+                slave.replicate(master);
+            }
+            checkMessages(random.nextBoolean() ? master : slave);
+            checkBackup();
+        }
+        assertThat(bucket.occurred).as("seed %d", SEED).hasSize(WRITES.size() * FaultyObjects.Fault.values().length);
+
+        master.work();
+        for (FaultyObjects.Write write : bucket.late) {
+            write.run();
+        }
+        clock.advance(Cleaner.SWEEP_AFTER);
+        master.work();
+        master.work();
+        slave.replicate(master);
+        TierVerification found = master.tier.verify(true);
+        assertThat(List.of(found.missing(), found.corrupt(), found.strays())).as("seed %d", SEED).allMatch(List::isEmpty);
+        assertThat(master.catalog().tombstones()).isEmpty();
+        assertThat(real.list("")).as("the packs, two backups and the owner").hasSize(master.catalog().packs().size() + 3);
+        assertThat(master.catalog().packs()).isEqualTo(slave.catalog().packs()).allMatch(pack -> pack.name().retentionHours() > 5);
+        checkMessages(master);
+    }
+
+    /** Sends, and works until a kill. The killed master then restarts, as the master or as the slave. */
+    private void round(boolean failOver) throws IOException {
+        clock.advance(Duration.ofMinutes(61 + random.nextInt(60)));
+        send(6 + random.nextInt(30));
+        try {
+            master.work();
+            master.work();
+            slave.replicate(master);
+        } catch (FaultyObjects.Killed killed) {
+            slave.replicate(master);
+            master.restart();
+            if (failOver) {
+                TierNode former = master;
+                former.follow();
+                master = slave;
+                slave = former;
+                master.lead();
+            }
+        }
+        if (random.nextInt(3) == 0) {
+            (random.nextBoolean() ? master : slave).log.snapshot();
+        }
+    }
+
+    /** The tier must have each uploaded and unexpired message once, and the local log all others. */
+    private void checkMessages(TierNode node) throws IOException {
+        Catalog catalog = node.catalog();
+        assertThat(node.log.store().logStart()).isLessThanOrEqualTo(catalog.uploadedTo());
+        try (PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22);
+                TierReader reader = new TierReader(() -> catalog, packs)) {
+            for (Map.Entry<QueueKey, List<Sent>> queue : sent.entrySet()) {
+                List<Sent> uploaded = queue.getValue().stream().filter(each -> each.endOffset <= catalog.uploadedTo()).toList();
+                int min = (int) Math.min(uploaded.size(), reader.minOffset(queue.getKey()));
+                long expiredBefore = clock.wallMillis() - RETENTIONS.get(queue.getKey().topic()).toMillis();
+                assertThat(uploaded.subList(0, min)).as("seed %d", SEED).allMatch(each -> each.millis < expiredBefore);
+                List<String> bodies = new ArrayList<>();
+                while (min + bodies.size() < uploaded.size()) {
+                    List<MessageRecord> records = patiently(() -> reader.read(queue.getKey(), min + (long) bodies.size()));
+                    assertThat(records).as("seed %d", SEED).isNotEmpty();
+                    records.forEach(record -> bodies.add(MessagingFixture.body(record)));
+                }
+                assertThat(bodies).as("seed %d", SEED).isEqualTo(uploaded.stream().skip(min).map(Sent::body).toList());
+            }
+        }
+    }
+
+    /** On a loaded machine, even a directory can be too slow for one attempt. */
+    private static <T> T patiently(Callable<T> read) {
+        try {
+            return read.call();
+        } catch (Exception slow) {
+            return await().ignoreExceptions().until(read, result -> true);
+        }
+    }
+
+    private void checkBackup() throws IOException {
+        assertThat(Restore.run(real, folder.resolve("restore" + restores++), false).warnings()).as("seed %d", SEED).isEmpty();
+    }
+
+    /** Uploads messages, waits until they have left the disk, and restarts with empty caches. Returns the fullest queue. */
+    private QueueKey tierOnly() throws IOException {
+        send(500);
+        master.work();
+        master.log.snapshot();
+        await().until(() -> master.log.store().logStart() > 0);
+        master.restart();
+        return new QueueKey("long", 0);
+    }
+
+    private List<String> read(QueueKey queue, long offset) throws IOException {
+        Found found = master.log.store().read(queue.topic(), queue.queueId(), offset, 3, 1 << 20, TagFilter.ALL);
+        assertThat(found.status()).isEqualTo(Found.Status.FOUND);
+        List<String> bodies = found.buffers().stream().flatMap(buffer -> MessagingFixture.records(buffer).stream()).map(MessagingFixture::body).toList();
+        assertThat(found.next()).isEqualTo(offset + bodies.size());
+        found.release();
+        return bodies;
+    }
+
+    @Test
+    void readsFailWhileTheBucketIsDownWrongOrSlow() throws IOException {
+        QueueKey queue = tierOnly();
+        bucket.down = true;
+        assertThatThrownBy(() -> read(queue, 0)).isInstanceOf(IOException.class);
+        assertThat(master.log.store().minOffset(queue.topic(), queue.queueId())).isZero();
+        bucket.down = false;
+
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        bucket.responses = bytes -> {
+            released.join();
+            return bytes;
+        };
+        assertThatThrownBy(() -> read(queue, 0)).hasMessageContaining("is slow");
+        bucket.responses = bytes -> {
+            if (random.nextInt(3) > 0) {
+                bytes[random.nextInt(bytes.length)] ^= 1;
+            }
+            return bytes;
+        };
+        released.complete(null);
+
+        List<String> bodies = new ArrayList<>();
+        await().pollInterval(Duration.ofMillis(1)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            bodies.addAll(read(queue, bodies.size()));
+            return bodies.size() == sent.get(queue).size();
+        });
+        assertThat(bodies).isEqualTo(sent.get(queue).stream().map(Sent::body).toList());
+    }
+
+    @Test
+    void outageIsReportedAndTheUploadsCatchUp() throws IOException {
+        master.work();
+        bucket.down = true;
+        send(30);
+        clock.advance(Duration.ofMinutes(20));
+        master.work();
+        assertThat(master.tier.status().problem()).isEqualTo("connection refused");
+        assertThat(master.tier.status().lagMillis()).isEqualTo(Duration.ofMinutes(20).toMillis());
+
+        bucket.down = false;
+        master.work();
+        assertThat(master.tier.status()).extracting(TierStatus::problem, TierStatus::lagMillis, TierStatus::lagBytes).containsExactly("", 0L, 0L);
+        checkMessages(master);
+    }
+
+    @Test
+    void messageWaitsForOneWindowAndAnIdleBrokerUploadsNothing() {
+        master.work();
+        send(1);
+        int puts = bucket.puts.get();
+        clock.advance(Duration.ofMinutes(14));
+        assertThat(master.tier.step(false)).isFalse();
+        clock.advance(Duration.ofMinutes(1));
+        assertThat(List.of(master.tier.step(false), master.tier.step(false))).containsOnly(true);
+        assertThat(bucket.puts).as("a pack and a backup").hasValue(puts + 2);
+
+        long end = master.log.store().logEnd();
+        clock.advance(Duration.ofMinutes(30));
+        master.work();
+        assertThat(master.log.store().logEnd()).isEqualTo(end);
+    }
+
+    @Test
+    void changedRetentionAppliesToWhatIsUploaded() {
+        send(3);
+        master.work();
+        master.retentions.putAll(Map.of("short", Duration.ofDays(2), "long", Duration.ofHours(2)));
+        clock.advance(Duration.ofHours(3));
+        master.work();
+        assertThat(master.catalog().packs()).map(pack -> pack.name().retentionHours()).containsExactly(1, 5);
+        assertThat(master.tier.topicBytes()).containsEntry("long", 0L);
+    }
+
+    @Test
+    void onlyTheOwnerWritesToAPrefix() throws IOException {
+        send(3);
+        master.work();
+        real.put("packs/not-ours", new byte[1]);
+        List<ObjectInfo> before = real.list("");
+        clock.advance(Duration.ofDays(2));
+
+        TierNode stranger = node("stranger", "other");
+        stranger.send("T", 0, "m");
+        stranger.work();
+        assertThat(stranger.tier.status().problem()).contains("belongs to another store", "cluster/b");
+        master.close();
+        master = node("first", "renamed-copy");
+        master.work();
+        assertThat(master.tier.status().problem()).contains("belongs to another store");
+        assertThat(real.list("")).isEqualTo(before);
+
+        master.close();
+        master = node("first", "b");
+        Restore.run(real, folder.resolve("drill"), false);
+        master.work();
+        assertThat(master.tier.status().problem()).isEmpty();
+        assertThat(master.tier.verify(false).strays()).containsExactly("packs/not-ours");
+
+        Restore.run(real, folder.resolve("successor"), true);
+        before = real.list("");
+        send(3);
+        master.work();
+        assertThat(master.tier.status().problem()).contains("belongs to another store");
+        assertThat(real.list("")).isEqualTo(before);
+    }
+
+    @Test
+    void verifyAndRestoreNameMissingAndCorruptObjects() throws IOException {
+        send(3);
+        master.work();
+        send(3);
+        master.work();
+        List<Pack> packs = master.catalog().packs();
+        String newest = master.catalog().backups().get(1).key();
+        real.delete(packs.get(0).key());
+        for (String key : List.of(packs.get(1).key(), newest)) {
+            byte[] bytes = real.get(key);
+            bytes[10] ^= 1;
+            real.put(key, bytes);
+        }
+
+        TierVerification found = master.tier.verify(true);
+        assertThat(found.missing()).containsExactly(packs.get(0).key());
+        assertThat(found.corrupt()).containsExactly(packs.get(1).key(), newest);
+        Restore.Result restored = Restore.run(real, folder.resolve("restored"), false);
+        assertThat(restored.logOffset()).isEqualTo(master.catalog().backups().get(0).offset());
+        assertThat(String.join(" ", restored.warnings())).contains("is corrupt, so an older one", packs.get(0).key());
+    }
+
+    @Test
+    void changeOfManyQueuesSpansRecordsAndASnapshotBetweenThem() throws IOException {
+        List<String> keys = Stream.generate(() -> "packs/" + random.nextLong()).limit(200).toList();
+        List<byte[]> records = TierState.recordsOf(new CatalogChange.Intent(keys, 0), 100);
+        TierState state = new TierState();
+        state.catalog().apply(new CatalogChange.Claim(new Catalog.Identity("id", 0)), 0);
+        // The previous master has left a change incomplete.
+        state.apply(ByteBuffer.wrap(TierState.recordsOf(new CatalogChange.Intent(keys, 1), 100).get(0)), 0);
+        for (byte[] record : records) {
+            assertThat(state.catalog().intended()).isEmpty();
+            state.restore(state.snapshot().encode());
+            state.apply(ByteBuffer.wrap(record), 0);
+        }
+        assertThat(state.catalog().intended()).isEqualTo(keys);
+    }
+}
