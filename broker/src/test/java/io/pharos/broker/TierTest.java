@@ -153,8 +153,9 @@ class TierTest {
                 Records.of(rig.ok(first, pull(0, "TAG", "*")).body()).get(0).physicalOffset();
         rig.evict(first);
         first.close();
-        Broker broker = rig.start(0);
+        // As a disk that is not mounted: the broker finds an empty directory.
         Path away = Files.move(rig.bucket, folder.resolve("away"));
+        Broker broker = rig.start(0);
         long start = rig.number(broker, "commitLogMinOffset");
 
         rig.send(broker, "new");
@@ -163,7 +164,7 @@ class TierTest {
         assertThat(rig.ask(broker, pull(0, "TAG", "*")).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         assertThat(rig.ask(broker, pop()).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         assertThat(rig.ask(broker, new ViewMessageById("T", logOffset)).remark())
-                .doesNotContain("can not find");
+                .contains("cannot be read now");
         rig.ok(broker, new UpdateConsumerOffset("g", "T", 0, 0));
         rig.ok(broker, new GetConsumeStats("g", "T", null));
         assertThat(bodies(rig.ask(broker, pull(1, "TAG", "*")))).containsExactly("new");
@@ -177,7 +178,9 @@ class TierTest {
         byte[] wrong = intact.clone();
         wrong[20] ^= 1;
         Files.write(pack, wrong);
-        Files.move(away, rig.bucket);
+        for (String name : List.of("packs", "owner")) {
+            Files.move(away.resolve(name), rig.bucket.resolve(name));
+        }
         assertThat(rig.ask(broker, pull(0, "TAG", "*")).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
 
         Files.write(rig.bucket.resolve(away.relativize(pack)), intact);
@@ -213,6 +216,7 @@ class TierTest {
         rig = new TierRig(folder, false);
         Broker first = rig.start(0);
         rig.send(first, "deleted", "KEYS=k");
+        rig.send(first, "delayed", "DELAY=17");
         rig.evict(first);
         rig.ok(first, new DeleteTopicInBroker("T"));
         rig.send(first, "recreated", "KEYS=k");
@@ -222,12 +226,18 @@ class TierTest {
                 .containsExactly("recreated");
         first.close();
 
+        Broker second = rig.start(0);
+        rig.send(second, "delayed again", "DELAY=17");
+        rig.group.setClockAhead(Duration.ofHours(2));
+        await().untilAsserted(() -> assertThat(rig.group.bodies(second)).containsExactly("recreated", "delayed again"));
+        second.close();
+
         Broker forgetful = rig.start(0, "tieredStoreUrl", "", "tieredLocalBytes", "0");
         assertThat(rig.ask(forgetful, pull(0, "TAG", "*")).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         forgetful.close();
 
         Broker detached = rig.start(0, "tieredStoreUrl", "off", "tieredLocalBytes", "0");
-        await().until(() -> minOffset(detached) == 1);
+        await().until(() -> minOffset(detached) >= 1);
         assertThat(FileOps.system().list(rig.bucket.resolve("packs"))).isNotEmpty();
     }
 

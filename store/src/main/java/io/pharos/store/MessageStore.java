@@ -398,7 +398,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** The log offset before which messages, waiting ones too, belong to a deleted topic of this name; 0 for none. */
     public long begun(String topic) {
-        return queues.begun(topic);
+        return reader.begun(topic);
     }
 
     /**

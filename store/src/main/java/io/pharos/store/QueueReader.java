@@ -88,6 +88,14 @@ final class QueueReader {
         return second != null && second.reader().isInUse() ? second : null;
     }
 
+    /** The queues forget a deletion once the log starts after it, but delayed and half messages before it may be in the tier. */
+    long begun(String topic) {
+        long local = queues.begun(topic);
+        TierReads second = local == 0 ? tier : null;
+        long tiered = second == null ? 0 : second.reader().deletedAt(topic);
+        return tiered > 0 && tiered < log.start() ? tiered : local;
+    }
+
     long logStart() {
         return log.start();
     }
@@ -166,7 +174,7 @@ final class QueueReader {
             found.release();
             throw failure;
         }
-        if (collected != null && log.start() != logStart && tier() != null) {
+        if (collected != null && (log.start() != logStart || localMin < queue.lastMin()) && tier() != null) {
             // The messages of a segment that was deleted meanwhile were skipped, although the second tier has them.
             collected.release();
             return read(topic, queueId, offset, most, mostBytes, filter, patient);

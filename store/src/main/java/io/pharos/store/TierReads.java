@@ -7,6 +7,7 @@ import io.pharos.store.internal.queue.RecordFilter;
 import io.pharos.store.internal.tier.TierReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +34,20 @@ final class TierReads {
     Found read(QueueKey queue, Found found, long localMin, int maxMessages, int maxBytes, TagFilter filter)
             throws IOException {
         RecordFilter byRecord = filter instanceof RecordFilter records ? records : null;
-        MessageRecord last = null;
-        for (MessageRecord record : tier.read(queue, found.next())) {
+        List<MessageRecord> block = tier.read(queue, found.next());
+        long first =
+                block.isEmpty() ? localMin : Math.min(localMin, block.get(0).queueOffset());
+        if (first > found.next()) {
+            // The log had lost these messages before their upload. Pop must not take a later one for a leased one.
+            return found.as(Found.Status.NO_MATCHED_MESSAGE, first);
+        }
+        MessageRecord last = block.get(0);
+        for (MessageRecord record : block) {
             boolean full = found.messages() > 0
                     && (found.messages() >= maxMessages || found.bytes() + record.size() > maxBytes);
             if (full
                     || record.queueOffset() >= localMin
-                    || (last != null && byRecord != null && byRecord.isOutOfTime())) {
+                    || (record.queueOffset() > first && byRecord != null && byRecord.isOutOfTime())) {
                 break;
             }
             last = record;
@@ -48,10 +56,7 @@ final class TierReads {
                 found.add(record);
             }
         }
-        if (last == null) {
-            // The local log had lost these messages before their upload.
-            return found.as(Found.Status.NO_MATCHED_MESSAGE, localMin);
-        }
+
         long next = last.queueOffset() + 1;
         tier.expectRead(queue, next, last);
         return found.as(found.messages() > 0 ? Found.Status.FOUND : Found.Status.NO_MATCHED_MESSAGE, next);

@@ -16,10 +16,12 @@ import io.pharos.store.KeyMatches;
 import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** Single messages, by key, tag or id. */
 public final class MessageHandlers {
@@ -50,8 +52,17 @@ public final class MessageHandlers {
      * @param admin for what reads the disk
      */
     public void enter(RequestTable.Builder table, Executor admin) {
-        table.on(admin, QueryMessage.SPEC, answering((request, on) -> byKey(request)))
-                .on(admin, ViewMessageById.SPEC, answering((request, on) -> byOffset(request)));
+        table.on(admin, QueryMessage.SPEC, answering((request, on) -> reading(() -> byKey(request))))
+                .on(admin, ViewMessageById.SPEC, answering((request, on) -> reading(() -> byOffset(request))));
+    }
+
+    private static Reply reading(Supplier<Reply> read) {
+        try {
+            return read.get();
+        } catch (UncheckedIOException failure) {
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_ERROR, "the message cannot be read now: " + failure.getMessage());
+        }
     }
 
     private Reply byKey(QueryMessage request) {

@@ -45,8 +45,12 @@ public final class Tier implements MasterService, AutoCloseable {
     private volatile @Nullable Term term;
     private long tidyNanos;
 
-    /** One term as the master. It has no work without an object store. */
-    private record Term(CatalogLog log, @Nullable TierMaster work) {}
+    /**
+     * One term as the master. It has no work without an object store.
+     *
+     * @param obsolete the identity of a catalog that is to be forgotten
+     */
+    private record Term(CatalogLog log, @Nullable TierMaster work, Catalog.@Nullable Identity obsolete) {}
 
     /**
      * Attaches the tier to a store, before the state log starts.
@@ -79,7 +83,7 @@ public final class Tier implements MasterService, AutoCloseable {
                         log,
                         state,
                         objects,
-                        new PackReader(objects, indexes, settings.cacheBytes()),
+                        new PackReader(objects, indexes, settings.cacheBytes(), settings.readWait()),
                         retentionMillis,
                         mayGrow,
                         clock);
@@ -101,7 +105,20 @@ public final class Tier implements MasterService, AutoCloseable {
     @Override
     public void start() {
         CatalogLog changes = new CatalogLog(log, state, store.log());
-        term = new Term(changes, context == null ? null : new TierMaster(context, changes, uploadFailures));
+        Catalog catalog = state.catalog();
+        // New messages would get the offsets of uploaded ones, and would count as uploaded.
+        boolean lostLog = catalog.uploadedTo() > store.logEnd();
+        if (lostLog) {
+            LOG.error(
+                    "commit log ends before what was uploaded from it, so the second tier is detached."
+                            + " Run pharos restore to get its messages back logEnd=[{}] uploadedTo=[{}]",
+                    store.logEnd(),
+                    catalog.uploadedTo());
+        }
+        term = new Term(
+                changes,
+                context == null ? null : new TierMaster(context, changes, uploadFailures),
+                lostLog || settings.detach() ? catalog.identity() : null);
     }
 
     @Override
@@ -122,14 +139,17 @@ public final class Tier implements MasterService, AutoCloseable {
     public boolean step(boolean now) {
         Term current = term;
         try {
-            tidy(current == null);
-            if (current != null && settings.detach() && reader.isInUse()) {
+            if (current != null
+                    && current.obsolete != null
+                    && current.obsolete.equals(state.catalog().identity())) {
                 int packs = state.catalog().packs().size();
                 current.log.commit(new CatalogChange.Detach());
                 LOG.warn("second tier detached, its objects stay and are no longer read packs=[{}]", packs);
             }
+            tidy(current == null);
         } catch (IOException failure) {
             LOG.debug("maintenance of the second tier failed, retrying", failure);
+            return false;
         }
         return current != null && current.work != null && current.work.step(now);
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param localBytes the size of the log above which uploaded segments are deleted; 0 for no limit
  * @param detach whether a master forgets the catalog
  * @param cacheBytes heap for what was read from the tier
+ * @param readWait how long a read waits for a download before it fails
  */
 public record TierSettings(
         String cluster,
@@ -17,7 +18,8 @@ public record TierSettings(
         long localBytes,
         boolean backup,
         boolean detach,
-        long cacheBytes) {
+        long cacheBytes,
+        Duration readWait) {
     private static final long MAX_WINDOW_BYTES = 512L * 1024 * 1024;
 
     /** The size at which a window is uploaded before its time. A small local log needs small windows. */

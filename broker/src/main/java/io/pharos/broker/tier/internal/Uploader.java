@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
     private static final long HOUR_MILLIS = 3_600_000;
+    private static final int MAX_HALVINGS = 8;
 
     private final TierContext context;
     private final CatalogLog log;
@@ -44,6 +45,9 @@ final class Uploader {
     private @Nullable BackupManifest captured;
 
     private @Nullable Upload pending;
+
+    /** How often the window's size was halved. A nearly full disk has space only for a small spool file. */
+    private int halvings;
 
     /** The spool files that are not stored yet, by key, and the change that commits them. */
     private record Upload(Map<String, Path> files, CatalogChange commit) {}
@@ -74,7 +78,15 @@ final class Uploader {
                         "the tier's catalog has used up the memory budget; raise the heap, or lower a retention");
             }
             Owner.require(context.objects(), log, context.settings());
-            upload = prepare(backupIsDue ? capture() : captured);
+            BackupManifest backup = backupIsDue ? capture() : captured;
+            try {
+                upload = prepare(backup);
+            } catch (IOException failure) {
+                halvings = Math.min(MAX_HALVINGS, halvings + 1);
+                Directories.delete(context.directory("spool"));
+                throw failure;
+            }
+            halvings = Math.max(0, halvings - 1);
             announce(upload);
             pending = upload;
         }
@@ -148,13 +160,16 @@ final class Uploader {
         long previous = catalog.uploadedTo();
         MessageStore store = context.store();
         if (previous > 0 && previous < local.start()) {
-            LOG.warn("log was deleted before its upload, and the second tier lacks it from=[{}] to=[{}]", previous, local.start());
+            LOG.warn(
+                    "log was deleted before its upload, and the second tier lacks it from=[{}] to=[{}]",
+                    previous,
+                    local.start());
         }
         Window window = new Window(local, store.localTier(), Math.max(previous, local.start()));
-        window.extend(Math.min(limit, window.from() + windowBytes()), record -> {
+        window.extend(Math.min(limit, window.from() + (windowBytes() >> halvings)), record -> {
             String topic = record.topic();
             long offset = record.physicalOffset();
-            return !StateTopic.holds(record) && offset >= store.begun(topic) && !catalog.isDeleted(topic, offset);
+            return !StateTopic.holds(record) && offset >= store.begun(topic) && offset >= catalog.deletedAt(topic);
         });
         long attempt = ThreadLocalRandom.current().nextLong();
         Map<String, Path> files = new LinkedHashMap<>();

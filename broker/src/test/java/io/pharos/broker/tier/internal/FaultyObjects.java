@@ -1,17 +1,17 @@
 package io.pharos.broker.tier.internal;
 
-import java.util.Optional;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Set;
-import java.nio.file.Path;
-import java.util.function.UnaryOperator;
-import java.util.TreeSet;
-import java.nio.file.Files;
-import java.util.List;
 import io.pharos.store.internal.object.ObjectInfo;
 import io.pharos.store.internal.object.ObjectStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** An object store whose calls fail as a test says. */
 final class FaultyObjects implements ObjectStore {

@@ -1,41 +1,41 @@
 package io.pharos.broker.tier.internal;
 
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.io.IOException;
-import io.pharos.store.internal.object.ObjectStores;
-import io.pharos.store.internal.tier.Pack;
-import org.junit.jupiter.api.io.TempDir;
-import io.pharos.testkit.ManualClock;
-import org.junit.jupiter.api.Test;
-import io.pharos.store.internal.tier.CatalogChange;
-import io.pharos.store.internal.tier.Catalog;
-import java.util.HashMap;
-import java.util.Collections;
-import org.junit.jupiter.api.AfterEach;
-import io.pharos.broker.MessagingFixture;
-import io.pharos.store.Found;
-import java.time.Duration;
-import io.pharos.store.internal.tier.TierReader;
-import io.pharos.store.internal.object.S3Settings;
-import java.util.concurrent.Callable;
-import io.pharos.store.TagFilter;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Map;
-import java.util.List;
-import io.pharos.store.internal.tier.PackReader;
-import io.pharos.store.internal.object.ObjectInfo;
-import io.pharos.protocol.message.MessageRecord;
-import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.broker.MessagingFixture;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.Found;
+import io.pharos.store.TagFilter;
+import io.pharos.store.internal.object.ObjectInfo;
 import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.object.S3Settings;
 import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.Pack;
+import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.TierReader;
+import io.pharos.testkit.ManualClock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Kills, failovers and a failing bucket at each step of uploads and deletions. {@code -Dseed=N} repeats a run. */
 class TierFaultTest {
@@ -57,6 +57,7 @@ class TierFaultTest {
     private TierNode master;
     private TierNode slave;
     private int restores;
+    private Duration readWait = Duration.ofMinutes(1);
 
     private record Sent(String body, long millis, long endOffset) {}
 
@@ -73,7 +74,7 @@ class TierFaultTest {
     }
 
     private TierNode node(String directory, String brokerName) throws IOException {
-        TierNode node = new TierNode(folder.resolve(directory), bucket, clock, brokerName, true);
+        TierNode node = new TierNode(folder.resolve(directory), bucket, clock, brokerName, readWait);
         node.retentions.putAll(RETENTIONS);
         nodes.add(node);
         return node;
@@ -81,10 +82,15 @@ class TierFaultTest {
 
     private void send(int messages) {
         for (int i = 0; i < messages; i++) {
-            QueueKey queue = new QueueKey(List.of("short", "medium", "long").get(i % 3), Integer.numberOfTrailingZeros(random.nextInt() | 32));
+            QueueKey queue = new QueueKey(
+                    List.of("short", "medium", "long").get(i % 3),
+                    Integer.numberOfTrailingZeros(random.nextInt() | 32));
             List<Sent> before = sent.computeIfAbsent(queue, first -> new ArrayList<>());
             String body = queue + "#" + before.size() + "x".repeat(random.nextInt(600));
-            before.add(new Sent(body, clock.wallMillis(), master.send(queue.topic(), queue.queueId(), body).endOffset()));
+            before.add(new Sent(
+                    body,
+                    clock.wallMillis(),
+                    master.send(queue.topic(), queue.queueId(), body).endOffset()));
         }
     }
 
@@ -126,10 +132,16 @@ class TierFaultTest {
         master.work();
         slave.replicate(master);
         TierVerification found = master.tier.verify(true);
-        assertThat(List.of(found.missing(), found.corrupt(), found.strays())).as("seed %d", SEED).allMatch(List::isEmpty);
+        assertThat(List.of(found.missing(), found.corrupt(), found.strays()))
+                .as("seed %d", SEED)
+                .allMatch(List::isEmpty);
         assertThat(master.catalog().tombstones()).isEmpty();
-        assertThat(real.list("")).as("the packs, two backups and the owner").hasSize(master.catalog().packs().size() + 3);
-        assertThat(master.catalog().packs()).isEqualTo(slave.catalog().packs()).allMatch(pack -> pack.name().retentionHours() > 5);
+        assertThat(real.list(""))
+                .as("the packs, two backups and the owner")
+                .hasSize(master.catalog().packs().size() + 3);
+        assertThat(master.catalog().packs())
+                .isEqualTo(slave.catalog().packs())
+                .allMatch(pack -> pack.name().retentionHours() > 5);
         checkMessages(master);
     }
 
@@ -161,35 +173,34 @@ class TierFaultTest {
     private void checkMessages(TierNode node) throws IOException {
         Catalog catalog = node.catalog();
         assertThat(node.log.store().logStart()).isLessThanOrEqualTo(catalog.uploadedTo());
-        try (PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22);
+        try (PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22, readWait);
                 TierReader reader = new TierReader(() -> catalog, packs)) {
             for (Map.Entry<QueueKey, List<Sent>> queue : sent.entrySet()) {
-                List<Sent> uploaded = queue.getValue().stream().filter(each -> each.endOffset <= catalog.uploadedTo()).toList();
+                List<Sent> uploaded = queue.getValue().stream()
+                        .filter(each -> each.endOffset <= catalog.uploadedTo())
+                        .toList();
                 int min = (int) Math.min(uploaded.size(), reader.minOffset(queue.getKey()));
-                long expiredBefore = clock.wallMillis() - RETENTIONS.get(queue.getKey().topic()).toMillis();
+                long expiredBefore = clock.wallMillis()
+                        - RETENTIONS.get(queue.getKey().topic()).toMillis();
                 assertThat(uploaded.subList(0, min)).as("seed %d", SEED).allMatch(each -> each.millis < expiredBefore);
                 List<String> bodies = new ArrayList<>();
                 while (min + bodies.size() < uploaded.size()) {
-                    List<MessageRecord> records = patiently(() -> reader.read(queue.getKey(), min + (long) bodies.size()));
+                    List<MessageRecord> records = reader.read(queue.getKey(), min + (long) bodies.size());
                     assertThat(records).as("seed %d", SEED).isNotEmpty();
                     records.forEach(record -> bodies.add(MessagingFixture.body(record)));
                 }
-                assertThat(bodies).as("seed %d", SEED).isEqualTo(uploaded.stream().skip(min).map(Sent::body).toList());
+                assertThat(bodies)
+                        .as("seed %d", SEED)
+                        .isEqualTo(uploaded.stream().skip(min).map(Sent::body).toList());
             }
         }
     }
 
-    /** On a loaded machine, even a directory can be too slow for one attempt. */
-    private static <T> T patiently(Callable<T> read) {
-        try {
-            return read.call();
-        } catch (Exception slow) {
-            return await().ignoreExceptions().until(read, result -> true);
-        }
-    }
-
     private void checkBackup() throws IOException {
-        assertThat(Restore.run(real, folder.resolve("restore" + restores++), false).warnings()).as("seed %d", SEED).isEmpty();
+        assertThat(Restore.run(real, folder.resolve("restore" + restores++), false)
+                        .warnings())
+                .as("seed %d", SEED)
+                .isEmpty();
     }
 
     /** Uploads messages, waits until they have left the disk, and restarts with empty caches. Returns the fullest queue. */
@@ -198,14 +209,19 @@ class TierFaultTest {
         master.work();
         master.log.snapshot();
         await().until(() -> master.log.store().logStart() > 0);
-        master.restart();
+        master.close();
+        readWait = Duration.ofMillis(100);
+        master = node("first", "b");
         return new QueueKey("long", 0);
     }
 
     private List<String> read(QueueKey queue, long offset) throws IOException {
         Found found = master.log.store().read(queue.topic(), queue.queueId(), offset, 3, 1 << 20, TagFilter.ALL);
         assertThat(found.status()).isEqualTo(Found.Status.FOUND);
-        List<String> bodies = found.buffers().stream().flatMap(buffer -> MessagingFixture.records(buffer).stream()).map(MessagingFixture::body).toList();
+        List<String> bodies = found.buffers().stream()
+                .flatMap(buffer -> MessagingFixture.records(buffer).stream())
+                .map(MessagingFixture::body)
+                .toList();
         assertThat(found.next()).isEqualTo(offset + bodies.size());
         found.release();
         return bodies;
@@ -224,7 +240,7 @@ class TierFaultTest {
             released.join();
             return bytes;
         };
-        assertThatThrownBy(() -> read(queue, 0)).hasMessageContaining("is slow");
+        await().untilAsserted(() -> assertThatThrownBy(() -> read(queue, 0)).hasMessageContaining("is slow"));
         bucket.responses = bytes -> {
             if (random.nextInt(3) > 0) {
                 bytes[random.nextInt(bytes.length)] ^= 1;
@@ -234,10 +250,12 @@ class TierFaultTest {
         released.complete(null);
 
         List<String> bodies = new ArrayList<>();
-        await().pollInterval(Duration.ofMillis(1)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            bodies.addAll(read(queue, bodies.size()));
-            return bodies.size() == sent.get(queue).size();
-        });
+        await().pollInterval(Duration.ofMillis(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    bodies.addAll(read(queue, bodies.size()));
+                    return bodies.size() == sent.get(queue).size();
+                });
         assertThat(bodies).isEqualTo(sent.get(queue).stream().map(Sent::body).toList());
     }
 
@@ -249,11 +267,14 @@ class TierFaultTest {
         clock.advance(Duration.ofMinutes(20));
         master.work();
         assertThat(master.tier.status().problem()).isEqualTo("connection refused");
-        assertThat(master.tier.status().lagMillis()).isEqualTo(Duration.ofMinutes(20).toMillis());
+        assertThat(master.tier.status().lagMillis())
+                .isEqualTo(Duration.ofMinutes(20).toMillis());
 
         bucket.down = false;
         master.work();
-        assertThat(master.tier.status()).extracting(TierStatus::problem, TierStatus::lagMillis, TierStatus::lagBytes).containsExactly("", 0L, 0L);
+        assertThat(master.tier.status())
+                .extracting(TierStatus::problem, TierStatus::lagMillis, TierStatus::lagBytes)
+                .containsExactly("", 0L, 0L);
         checkMessages(master);
     }
 
@@ -281,7 +302,9 @@ class TierFaultTest {
         master.retentions.putAll(Map.of("short", Duration.ofDays(2), "long", Duration.ofHours(2)));
         clock.advance(Duration.ofHours(3));
         master.work();
-        assertThat(master.catalog().packs()).map(pack -> pack.name().retentionHours()).containsExactly(1, 5);
+        assertThat(master.catalog().packs())
+                .map(pack -> pack.name().retentionHours())
+                .containsExactly(1, 5);
         assertThat(master.tier.topicBytes()).containsEntry("long", 0L);
     }
 
@@ -319,6 +342,24 @@ class TierFaultTest {
     }
 
     @Test
+    void brokerThatHasLostItsLogLeavesTheTierForARestore() throws IOException {
+        send(3);
+        master.work();
+        master.close();
+        List<ObjectInfo> before = real.list("");
+        Files.move(
+                folder.resolve("first/state"),
+                Files.createDirectory(folder.resolve("emptied")).resolve("state"));
+
+        master = node("emptied", "b");
+        master.send("long", 0, "x".repeat(10_000));
+        master.work();
+        assertThat(master.tier.status().problem()).contains("belongs to another store");
+        assertThat(master.tier.status().uploadedTo()).isZero();
+        assertThat(real.list("")).isEqualTo(before);
+    }
+
+    @Test
     void verifyAndRestoreNameMissingAndCorruptObjects() throws IOException {
         send(3);
         master.work();
@@ -337,18 +378,24 @@ class TierFaultTest {
         assertThat(found.missing()).containsExactly(packs.get(0).key());
         assertThat(found.corrupt()).containsExactly(packs.get(1).key(), newest);
         Restore.Result restored = Restore.run(real, folder.resolve("restored"), false);
-        assertThat(restored.logOffset()).isEqualTo(master.catalog().backups().get(0).offset());
-        assertThat(String.join(" ", restored.warnings())).contains("is corrupt, so an older one", packs.get(0).key());
+        assertThat(restored.logOffset())
+                .isEqualTo(master.catalog().backups().get(0).offset());
+        assertThat(String.join(" ", restored.warnings()))
+                .contains("is corrupt, so an older one", packs.get(0).key());
     }
 
     @Test
     void changeOfManyQueuesSpansRecordsAndASnapshotBetweenThem() throws IOException {
-        List<String> keys = Stream.generate(() -> "packs/" + random.nextLong()).limit(200).toList();
+        List<String> keys =
+                Stream.generate(() -> "packs/" + random.nextLong()).limit(200).toList();
         List<byte[]> records = TierState.recordsOf(new CatalogChange.Intent(keys, 0), 100);
         TierState state = new TierState();
         state.catalog().apply(new CatalogChange.Claim(new Catalog.Identity("id", 0)), 0);
         // The previous master has left a change incomplete.
-        state.apply(ByteBuffer.wrap(TierState.recordsOf(new CatalogChange.Intent(keys, 1), 100).get(0)), 0);
+        state.apply(
+                ByteBuffer.wrap(TierState.recordsOf(new CatalogChange.Intent(keys, 1), 100)
+                        .get(0)),
+                0);
         for (byte[] record : records) {
             assertThat(state.catalog().intended()).isEmpty();
             state.restore(state.snapshot().encode());

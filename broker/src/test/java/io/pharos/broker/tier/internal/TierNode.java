@@ -1,21 +1,21 @@
 package io.pharos.broker.tier.internal;
 
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import io.pharos.protocol.message.Message;
-import io.pharos.store.internal.tier.Catalog;
-import java.util.HashMap;
-import java.nio.charset.StandardCharsets;
-import io.pharos.protocol.message.Host;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.util.Map;
 import io.pharos.base.Clock;
-import io.pharos.store.Appended;
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.memory.internal.MemoryAccount;
-import io.pharos.store.internal.replica.ReplicaLog;
+import io.pharos.protocol.message.Host;
+import io.pharos.protocol.message.Message;
+import io.pharos.store.Appended;
 import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.replica.ReplicaLog;
+import io.pharos.store.internal.tier.Catalog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /** A replica with a real store and state log, whose tier works only when a test steps it. */
 final class TierNode implements AutoCloseable {
@@ -29,10 +29,12 @@ final class TierNode implements AutoCloseable {
     private final Clock clock;
     private final TierSettings settings;
 
-    TierNode(Path directory, ObjectStore objects, Clock clock, String brokerName, boolean backup) throws IOException {
+    TierNode(Path directory, ObjectStore objects, Clock clock, String brokerName, Duration readWait)
+            throws IOException {
         this.objects = objects;
         this.clock = clock;
-        settings = new TierSettings("cluster", brokerName, Duration.ofMinutes(15), 2 * SEGMENT_BYTES, backup, false, 1 << 20);
+        settings = new TierSettings(
+                "cluster", brokerName, Duration.ofMinutes(15), 2 * SEGMENT_BYTES, true, false, 1 << 20, readWait);
         log = new MasterLog(directory, clock).withSegmentBytes(SEGMENT_BYTES);
         restart();
     }
@@ -43,8 +45,14 @@ final class TierNode implements AutoCloseable {
             tier.close();
         }
         tier = log.start(() -> {
-            Tier next = new Tier(settings, log.store(), log.state(), objects,
-                    topic -> retentions.getOrDefault(topic, Duration.ofDays(3)).toMillis(), MemoryAccount.unlimited(), clock);
+            Tier next = new Tier(
+                    settings,
+                    log.store(),
+                    log.state(),
+                    objects,
+                    topic -> retentions.getOrDefault(topic, Duration.ofDays(3)).toMillis(),
+                    MemoryAccount.unlimited(),
+                    clock);
             log.state().register(next.state());
             log.role().register(next);
             return next;
@@ -81,7 +89,9 @@ final class TierNode implements AutoCloseable {
 
     Appended send(String topic, int queueId, String body) {
         ByteBuffer bytes = StandardCharsets.UTF_8.encode(body);
-        return log.store().append(new Message(topic, queueId, 0, 0, 0, Host.parse("127.0.0.1:1"), 0, 0, "", bytes), true).join();
+        return log.store()
+                .append(new Message(topic, queueId, 0, 0, 0, Host.parse("127.0.0.1:1"), 0, 0, "", bytes), true)
+                .join();
     }
 
     /** Uploads and deletes all that it can. */

@@ -34,7 +34,7 @@ public final class Catalog {
     private final Map<QueueKey, Extent> queues = new ConcurrentHashMap<>();
     private final Map<String, Long> topicBytes = new ConcurrentHashMap<>();
 
-    /** Log offsets of the topic deletions that the uploads have not passed yet. */
+    /** Log offsets of the topic deletions that are after the start of the first pack. */
     private final Map<String, Long> deletions = new ConcurrentHashMap<>();
 
     private final Map<String, Tombstone> tombstones = new ConcurrentHashMap<>();
@@ -140,9 +140,9 @@ public final class Catalog {
         return queues.get(queue);
     }
 
-    /** Whether a record that is not uploaded yet belongs to a deleted topic. */
-    public boolean isDeleted(String topic, long logOffset) {
-        return !deletions.isEmpty() && logOffset < deletions.getOrDefault(topic, 0L);
+    /** The log offset before which records belong to a deleted topic of this name; 0 for none. */
+    public long deletedAt(String topic) {
+        return deletions.isEmpty() ? 0 : deletions.getOrDefault(topic, 0L);
     }
 
     /** Whether a pack's messages of a queue belong to a topic that still exists. */
@@ -155,7 +155,7 @@ public final class Catalog {
     public long heapBytes() {
         return (long) (packs.size() + tombstones.size()) * HEAP_PER_PACK
                 + (long) queues.size() * HEAP_PER_QUEUE
-                + (long) topicBytes.size() * HEAP_PER_TOPIC;
+                + (long) (topicBytes.size() + deletions.size()) * HEAP_PER_TOPIC;
     }
 
     /** Applies the change of the record at a log offset. */
@@ -186,7 +186,7 @@ public final class Catalog {
         packs = Stream.concat(packs.stream(), commit.packs().stream()).toList();
         storedBytes += commit.packs().stream().mapToLong(Pack::size).sum();
         for (QueueSpan span : commit.spans()) {
-            if (!isDeleted(span.queue().topic(), span.logOffset())) {
+            if (span.logOffset() >= deletedAt(span.queue().topic())) {
                 queues.merge(
                         span.queue(),
                         new Extent(span.first(), span.logOffset(), commit.to()),
@@ -196,7 +196,8 @@ public final class Catalog {
         }
         intended = List.of();
         uploadedTo = commit.to();
-        deletions.values().removeIf(deletedAt -> deletedAt <= commit.to());
+        long start = packs.isEmpty() ? commit.to() : packs.get(0).from();
+        deletions.values().removeIf(deletedAt -> deletedAt <= start);
     }
 
     private void commit(Backup backup, long offset) {
@@ -255,7 +256,7 @@ public final class Catalog {
     /** Makes a backup's catalog that of a restored store, whose log continues after {@link #uploadedTo}. */
     public void continueAs(Identity next, Backup restored) {
         identity = next;
-        deletions.clear();
+        deletions.values().removeIf(deletedAt -> deletedAt >= uploadedTo);
         intended = List.of(restored.key);
         commit(restored, 0);
         // The restored backup lists none of their objects, so they wait for no further one.

@@ -2,6 +2,7 @@ package io.pharos.store.internal.tier;
 
 import io.pharos.store.internal.object.ObjectStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +20,11 @@ final class Downloads implements AutoCloseable {
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 256;
     private static final int ENTRY_BYTES = 200;
-    private static final long WAIT_MILLIS = 2_000;
+
     private static final long WAIT_WHILE_SLOW_MILLIS = 50;
 
     private final ObjectStore objects;
+    private final long waitMillis;
     private final ThreadPoolExecutor threads = pool("tier-download", THREADS, MAX_WAITING);
     private final WeightedCache<Place, CompletableFuture<byte[]>> ranges;
 
@@ -36,7 +38,8 @@ final class Downloads implements AutoCloseable {
         }
     }
 
-    Downloads(ObjectStore objects, long cacheBytes) {
+    Downloads(ObjectStore objects, long cacheBytes, Duration wait) {
+        waitMillis = wait.toMillis();
         this.objects = objects;
         ranges = new WeightedCache<>(cacheBytes);
     }
@@ -56,7 +59,7 @@ final class Downloads implements AutoCloseable {
     byte[] get(Pack pack, List<Block> blocks) throws IOException {
         CompletableFuture<byte[]> download = start(pack, blocks);
         try {
-            return download.get(overdue.isDone() ? WAIT_MILLIS : WAIT_WHILE_SLOW_MILLIS, TimeUnit.MILLISECONDS);
+            return download.get(overdue.isDone() ? waitMillis : WAIT_WHILE_SLOW_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failure) {
             throw new IOException("reading " + pack.key() + " failed: " + failure.getCause(), failure.getCause());
         } catch (TimeoutException slow) {

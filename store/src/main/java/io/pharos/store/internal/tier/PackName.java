@@ -1,6 +1,6 @@
 package io.pharos.store.internal.tier;
 
-import java.util.Locale;
+import java.util.HexFormat;
 
 /**
  * What a pack's key is made of.
@@ -14,6 +14,19 @@ public record PackName(int generation, long from, long attempt, int retentionHou
     public static final String PREFIX = "packs/";
 
     public String key() {
-        return String.format(Locale.ROOT, "%s%04d-%020d-%016x-%dh", PREFIX, generation, from, attempt, retentionHours);
+        return PREFIX
+                + padded(generation, 4)
+                + '-'
+                + padded(from, 20)
+                + '-'
+                + HexFormat.of().toHexDigits(attempt)
+                + '-'
+                + retentionHours
+                + 'h';
+    }
+
+    private static String padded(long number, int digits) {
+        String text = Long.toString(number);
+        return "0".repeat(Math.max(0, digits - text.length())) + text;
     }
 }

@@ -5,6 +5,7 @@ import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,10 @@ public final class PackReader implements AutoCloseable {
      *
      * @param indexDirectory for local copies of indexes
      * @param cacheBytes heap for all caches together
+     * @param wait how long a read waits for a download before it fails
      */
-    public PackReader(ObjectStore objects, Path indexDirectory, long cacheBytes) {
-        downloads = new Downloads(objects, cacheBytes * 3 / 8);
+    public PackReader(ObjectStore objects, Path indexDirectory, long cacheBytes, Duration wait) {
+        downloads = new Downloads(objects, cacheBytes * 3 / 8, wait);
         indexFiles = new IndexFiles(indexDirectory);
         roots = new WeightedCache<>(cacheBytes / 8);
         pages = new WeightedCache<>(cacheBytes / 8);

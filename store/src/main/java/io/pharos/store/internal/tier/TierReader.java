@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads messages from the second tier. An empty result means that the catalog has no such message: an outage or a wrong
- * checksum is always an {@link IOException}. Thread-safe. Only {@link #isInUse} and {@link #minOffset} never block.
+ * checksum is always an {@link IOException}. Thread-safe. A method that declares that exception may block.
  */
 public final class TierReader implements AutoCloseable {
     /** A key query searches the newest packs of its topic and time range, up to this many. */
@@ -59,6 +59,11 @@ public final class TierReader implements AutoCloseable {
     public long minOffset(QueueKey queue) {
         Catalog.Extent extent = catalog.get().extent(queue);
         return extent == null ? Long.MAX_VALUE : extent.first();
+    }
+
+    /** See {@link Catalog#deletedAt}. */
+    public long deletedAt(String topic) {
+        return catalog.get().deletedAt(topic);
     }
 
     /** The next messages of a queue from an offset on: those of one block. They are shared, and must not be changed. */

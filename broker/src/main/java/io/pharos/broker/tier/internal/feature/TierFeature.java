@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class TierFeature implements Feature {
     private static final Duration PERIOD = Duration.ofMillis(200);
 
+    /** Shorter than the clients' timeouts. A directory gets longer, because reads wait for the local disk too. */
+    private static final Duration BUCKET_WAIT = Duration.ofSeconds(2);
+
+    private static final Duration DIRECTORY_WAIT = Duration.ofSeconds(20);
+
     /** The caches get one part in this many of the heap. */
     private static final int CACHE_SHARE = 8;
 
@@ -53,7 +58,8 @@ public final class TierFeature implements Feature {
                 config.get(TierKeys.LOCAL_BYTES),
                 config.get(TierKeys.BACKUP),
                 url.equals(TierKeys.OFF),
-                context.memory().heapBytes() / CACHE_SHARE);
+                context.memory().heapBytes() / CACHE_SHARE,
+                ObjectStores.isS3(url) ? BUCKET_WAIT : DIRECTORY_WAIT);
         ObjectStore objects = configured ? ObjectStores.open(url, S3Keys.settings(config)) : null;
         tier = new Tier(
                 settings,

@@ -1,0 +1,70 @@
+package io.pharos.store;
+
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.internal.object.S3Settings;
+import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.internal.tier.Catalog;
+import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.Pack;
+import io.pharos.store.internal.tier.PackName;
+import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.PackWriter;
+import io.pharos.store.internal.tier.QueueSpan;
+import io.pharos.store.internal.tier.TierReader;
+import io.pharos.store.internal.tier.Window;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/** Gives a store a second tier in a directory, without a broker: its catalog changes directly. */
+final class TieredStore implements AutoCloseable {
+    final Catalog catalog = new Catalog();
+    final ObjectStore objects;
+    final TierReader reader;
+
+    private final MessageStore store;
+    private final Path directory;
+    private final PackReader packs;
+
+    TieredStore(MessageStore store, Path directory, long localBytes) throws IOException {
+        this.store = store;
+        this.directory = directory;
+        objects = ObjectStores.open("file://" + directory.resolve("bucket"), S3Settings.DEFAULTS);
+        packs = new PackReader(objects, directory.resolve("indexes"), 32 << 20, Duration.ofMinutes(1));
+        reader = new TierReader(() -> catalog, packs);
+        catalog.apply(new CatalogChange.Claim(new Catalog.Identity("store", 0)), 0);
+        store.localTier().attach(reader, catalog::uploadedTo, localBytes);
+    }
+
+    /** Uploads one window of up to 512 MiB. */
+    void upload(ToIntFunction<String> retentionHours) throws IOException {
+        Window window = new Window(store.log(), store.localTier(), catalog.uploadedTo());
+        window.extend(Math.min(store.readableTo(), window.from() + (512 << 20)), record -> true);
+        List<Pack> written = new ArrayList<>();
+        List<QueueSpan> spans = new ArrayList<>();
+        for (Map.Entry<Integer, List<QueueKey>> queues :
+                window.classes(retentionHours).entrySet()) {
+            PackName name = new PackName(0, window.from(), 0, queues.getKey());
+            PackWriter.Written pack = PackWriter.write(window, queues.getValue(), name, directory.resolve("spool"));
+            objects.put(name.key(), pack.file());
+            written.add(pack.pack());
+            spans.addAll(pack.spans());
+        }
+        for (CatalogChange change : List.of(
+                new CatalogChange.Intent(written.stream().map(Pack::key).toList(), 0),
+                new CatalogChange.Commit(window.from(), window.to(), written, spans))) {
+            catalog.apply(CatalogChange.decode(change.encode()), 0);
+        }
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+        packs.close();
+    }
+}
