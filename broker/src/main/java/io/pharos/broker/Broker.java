@@ -50,6 +50,7 @@ import io.pharos.broker.topic.internal.feature.TopicsFeature;
 import io.pharos.broker.trace.internal.Tracer;
 import io.pharos.broker.trace.internal.feature.TraceFeature;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
+import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.server.AccessSetup;
@@ -158,7 +159,8 @@ public final class Broker implements AutoCloseable {
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
         var retention = features.add(new RetentionFeature(context, storage, topics));
-        features.add(new TierFeature(context, storage, retention::retentionMillis));
+        var tier = features.add(new TierFeature(context, storage, retention::retentionMillis));
+        features.add(new UsageFeature(context, store, topics, retention.policy(), tier));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
         var rights = features.add(new AccessFeature(context, storage, groups, users, access, threads.lookups()));

@@ -365,6 +365,7 @@ public final class MessageStore implements AutoCloseable {
         if (queue == null) {
             return 0;
         }
+        queues.trim();
         if (lower) {
             return reader.firstSince(queue, millis);
         }
@@ -375,6 +376,7 @@ public final class MessageStore implements AutoCloseable {
     /** When the message at an offset was stored, milliseconds since 1970; -1 when there is none. */
     public long storeTime(String topic, int queueId, long offset) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
+        queues.trim();
         return queue == null ? -1 : reader.storeMillis(queue, offset);
     }
 
@@ -514,6 +516,7 @@ public final class MessageStore implements AutoCloseable {
      */
     public List<QueueEntry> entries(String topic, int queueId, long from, int most) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
+        queues.trim();
         return queue == null ? List.of() : reader.entries(queue, from, most);
     }
 

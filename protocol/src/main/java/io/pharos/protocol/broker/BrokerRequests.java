@@ -34,6 +34,8 @@ import io.pharos.protocol.internal.replication.GetAllDelayOffset;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.internal.replication.ReplicaProof;
+import io.pharos.protocol.internal.storage.GetStorageStatus;
+import io.pharos.protocol.internal.storage.VerifyTier;
 import java.util.List;
 
 /** All requests that a broker answers or sends, for tables and tests that must not leave one out. */
@@ -126,6 +128,8 @@ public final class BrokerRequests {
             SetQuota.SPEC,
             DeleteQuota.SPEC,
             ListQuotas.SPEC,
+            GetStorageStatus.SPEC,
+            VerifyTier.SPEC,
             TraceMessage.SPEC,
             FindWaitingMessages.SPEC,
             GetGrpcEndpoint.SPEC,

@@ -41,9 +41,13 @@ public final class ReserveTime {
         return hours >= FOREVER_HOURS ? Long.MAX_VALUE : hours * HOUR_MILLIS;
     }
 
+    /** The reverse of {@link #toMillis}. */
+    public static long toHours(long millis) {
+        return Math.min(FOREVER_HOURS, millis / HOUR_MILLIS);
+    }
+
     /** A retention as people write it: {@code 36h}, {@code 30d} or {@code forever}. */
-    public static String format(long millis) {
-        long hours = millis / HOUR_MILLIS;
+    public static String format(long hours) {
         if (hours >= FOREVER_HOURS) {
             return "forever";
         }

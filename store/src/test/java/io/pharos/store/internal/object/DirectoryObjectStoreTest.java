@@ -3,12 +3,17 @@ package io.pharos.store.internal.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.base.FileOps;
+import io.pharos.protocol.frame.Quoted;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DirectoryObjectStoreTest extends ObjectStoreContract {
@@ -36,6 +41,22 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
         assertThat(old).doesNotExist();
         assertThat(current).exists();
         assertThat(store.list("")).hasSize(1);
+    }
+
+    @Test
+    void aDirectoryNeedsNoClassOfTheAwsSdk() throws Exception {
+        URL[] pharosOnly = Stream.of(ObjectStores.class, FileOps.class, Quoted.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(pharosOnly, ClassLoader.getPlatformClassLoader())) {
+            Class<?> settings = loader.loadClass(S3Settings.class.getName());
+
+            Object opened = loader.loadClass(ObjectStores.class.getName())
+                    .getMethod("open", String.class, settings)
+                    .invoke(null, store.url(), settings.getField("DEFAULTS").get(null));
+
+            assertThat(opened.getClass().getName()).isEqualTo(DirectoryObjectStore.class.getName());
+        }
     }
 
     @Test

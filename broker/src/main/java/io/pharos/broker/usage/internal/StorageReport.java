@@ -1,0 +1,120 @@
+package io.pharos.broker.usage.internal;
+
+import io.pharos.base.Clock;
+import io.pharos.broker.retention.internal.RetentionPolicy;
+import io.pharos.broker.tier.internal.TierStatus;
+import io.pharos.broker.tier.internal.feature.TierFeature;
+import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import io.pharos.protocol.internal.storage.StorageStatus;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.store.MessageStore;
+import io.pharos.store.QueueEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Measures a replica's storage. Thread-safe. It reads consume queues, and never calls the second tier. */
+public final class StorageReport {
+    /** The newest entries of a queue, whose mean size stands for all. */
+    private static final int SAMPLED_ENTRIES = 128;
+
+    private final MessageStore store;
+    private final Topics topics;
+    private final RetentionPolicy retention;
+    private final TierFeature tier;
+    private final Clock clock;
+
+    public StorageReport(MessageStore store, Topics topics, RetentionPolicy retention, TierFeature tier, Clock clock) {
+        this.store = store;
+        this.topics = topics;
+        this.retention = retention;
+        this.tier = tier;
+        this.clock = clock;
+    }
+
+    /** The status with one topic, or with the largest ones that have messages or a retention of their own. */
+    public StorageStatus status(@Nullable String topic, int maxTopics) throws IOException {
+        Map<String, Long> tierOnly = tier.tierOnlyMessages();
+        Map<String, Long> tierBytes = tier.topicBytes();
+        List<StorageStatus.Topic> measured = new ArrayList<>();
+        for (TopicConfig config : selected(topic, maxTopics)) {
+            String name = config.name();
+            StorageStatus.Topic usage =
+                    measure(config, tierBytes.getOrDefault(name, 0L), tierOnly.getOrDefault(name, 0L));
+            if (topic != null
+                    || usage.messages() + usage.tierBytes() > 0
+                    || ReserveTime.hoursOf(config) != ReserveTime.DEFAULT) {
+                measured.add(usage);
+            }
+        }
+        measured.sort(Comparator.comparingLong(usage -> -Math.max(usage.localBytes(), usage.tierBytes())));
+        return new StorageStatus(
+                clock.wallMillis(),
+                ReserveTime.toHours(retention.brokerMillis()),
+                store.logEnd() - store.logStart(),
+                store.diskPercent(),
+                measured.size(),
+                tierStatus(tierOnly.values().stream().mapToLong(Long::longValue).sum()),
+                measured.stream().limit(maxTopics).toList());
+    }
+
+    private Collection<TopicConfig> selected(@Nullable String topic, int maxTopics) {
+        if (maxTopics == 0) {
+            return List.of();
+        }
+        return topic == null
+                ? topics.all().values()
+                : Stream.ofNullable(topics.find(topic)).toList();
+    }
+
+    private StorageStatus.@Nullable Tier tierStatus(long tierOnlyMessages) {
+        TierStatus status = tier.status();
+        if (!tier.isConfigured() && status.problem().isEmpty()) {
+            return null;
+        }
+        return new StorageStatus.Tier(
+                status.url(),
+                status.packs(),
+                status.storedBytes(),
+                status.lagBytes(),
+                status.lagMillis(),
+                tierOnlyMessages,
+                status.backup(),
+                status.backupMillis(),
+                status.problem());
+    }
+
+    private StorageStatus.Topic measure(TopicConfig topic, long tierBytes, long tierOnlyMessages) throws IOException {
+        String name = topic.name();
+        long messages = 0;
+        double bytes = 0;
+        int queues = Math.max(topic.readQueues(), topic.writeQueues());
+        for (int queueId = 0; queueId < queues || store.hasQueue(name, queueId); queueId++) {
+            long max = store.maxOffset(name, queueId);
+            long count = Math.max(0, max - store.minOffset(name, queueId));
+            if (count > 0) {
+                messages += count;
+                bytes += count
+                        * store.entries(name, queueId, max - Math.min(count, SAMPLED_ENTRIES), SAMPLED_ENTRIES).stream()
+                                .mapToInt(QueueEntry::size)
+                                .average()
+                                .orElse(0);
+            }
+        }
+        double localShare = messages == 0 ? 0 : Math.max(0, messages - tierOnlyMessages) / (double) messages;
+        return new StorageStatus.Topic(
+                name,
+                ReserveTime.toHours(retention.retentionMillis(name)),
+                retention.isInherited(name),
+                messages,
+                Math.round(bytes * localShare),
+                tierBytes,
+                tierOnlyMessages);
+    }
+}
