@@ -29,6 +29,7 @@ import io.pharos.app.internal.restart.ControllersCommand;
 import io.pharos.app.internal.restart.NameServerCommands;
 import io.pharos.app.internal.restart.OkToStopCommand;
 import io.pharos.app.internal.restart.RestartCommand;
+import io.pharos.app.internal.storage.StorageCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
@@ -145,6 +146,8 @@ public final class Main {
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
         commands.put("quota", QuotaCommand::new);
+        commands.put("storage", StorageCommand::new);
+        commands.put("restore", RestoreCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("acl", AclCommand::new);
         commands.put("export", ExportCommand::new);

@@ -9,6 +9,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.ResponseCode;
 import java.time.Duration;
@@ -222,6 +223,7 @@ public final class Drain {
             blockers.add(Blocker.of(Kind.SETTLING, "final check", 0, "confirming that no more messages arrive"));
         }
 
+        StorageAdmin.tierWarning(broker, snapshot.config()).ifPresent(warnings::add);
         if (snapshot.duplicates() > 0) {
             warnings.add(
                     broker

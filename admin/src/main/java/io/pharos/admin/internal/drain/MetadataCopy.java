@@ -12,11 +12,14 @@ import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.GroupTable;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -46,7 +49,8 @@ public final class MetadataCopy {
             List<String> differingTopics,
             List<String> quotas,
             List<String> users,
-            List<String> differingUsers) {}
+            List<String> differingUsers,
+            List<String> retentionNotCopied) {}
 
     private MetadataCopy(BrokerClient source, BrokerClient target) {
         this.source = source;
@@ -74,6 +78,7 @@ public final class MetadataCopy {
         Map<String, TopicConfig> existing = new HashMap<>(target.topics());
         Map<String, TopicConfig> topics = new TreeMap<>(source.topics());
         topics.keySet().removeIf(topic -> ResourceNames.isSystemTopic(topic, source.ref()));
+        List<String> withoutRetention = dropInactiveRetention(topics);
         // An interrupted copy leaves closed topics, which this run completes.
         topics.values().stream()
                 .filter(topic -> topic.permission() != 0)
@@ -91,7 +96,8 @@ public final class MetadataCopy {
                             differing,
                             copyQuotas(true),
                             createdUsers,
-                            differingUsers),
+                            differingUsers,
+                            withoutRetention),
                     failures);
         }
         // Groups go first: a consumer that finds a topic on the target would create its group with default settings.
@@ -106,7 +112,34 @@ public final class MetadataCopy {
         List<String> quotas = copyQuotas(false);
         List<String> createdTopics = createAll(topics, target::putTopics, target::putTopic);
         return new Partial<>(
-                new Copied(createdTopics, createdGroups, differing, quotas, createdUsers, differingUsers), failures);
+                new Copied(
+                        createdTopics,
+                        createdGroups,
+                        differing,
+                        quotas,
+                        createdUsers,
+                        differingUsers,
+                        withoutRetention),
+                failures);
+    }
+
+    /** Removes each {@code reserve.time} that would start to expire messages on the target, and returns the topics. */
+    private List<String> dropInactiveRetention(Map<String, TopicConfig> topics) {
+        if (topics.values().stream().allMatch(topic -> ReserveTime.hoursOf(topic) == ReserveTime.DEFAULT)) {
+            return List.of();
+        }
+        long targetHours = StorageAdmin.read(target, null, 0)
+                .map(StorageStatus::retentionHours)
+                .orElse(0L);
+        List<TopicConfig> affected = topics.values().stream()
+                .filter(topic -> StorageAdmin.wouldShortenRetention(source, topic, targetHours))
+                .toList();
+        for (TopicConfig topic : affected) {
+            Map<String, String> attributes = new TreeMap<>(topic.attributes());
+            attributes.remove(ReserveTime.ATTRIBUTE);
+            topics.put(topic.name(), topic.withAttributes(attributes));
+        }
+        return affected.stream().map(TopicConfig::name).toList();
     }
 
     private List<String> copyQuotas(boolean dryRun) {

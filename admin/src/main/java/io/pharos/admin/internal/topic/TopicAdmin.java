@@ -12,8 +12,11 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.RetentionPreview;
+import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +104,7 @@ public final class TopicAdmin {
             TopicConfig existing = topics.get(topic);
             if (existing == null) {
                 broker.putTopic(wanted);
-                return "created with " + text(wanted);
+                return "created with " + text(wanted) + retentionText(broker, wanted, settings);
             }
             if (!settings.applyTo(existing).equals(existing)) {
                 throw AdminException.rejected("already exists with " + text(existing) + "; use 'pharos topic update'");
@@ -128,14 +132,63 @@ public final class TopicAdmin {
                 .anyMatch(current -> change.applyTo(current).readQueues() < current.readQueues());
     }
 
+    /** The previews of those brokers on which a change of the retention would lose messages. */
+    public List<RetentionPreview> retentionLosses(Scope scope, String topic, TopicChange change) {
+        if (!change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
+            return List.of();
+        }
+        Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
+        // A broker that responds only to the update would lose messages without a preview.
+        found.requireComplete();
+        scope.requireOneCluster(found);
+        return found.value().entrySet().stream()
+                .flatMap(on -> preview(on.getKey(), on.getValue(), change).stream())
+                .filter(RetentionPreview::losesMessages)
+                .toList();
+    }
+
+    private static Optional<RetentionPreview> preview(BrokerClient broker, TopicConfig current, TopicChange change) {
+        String hours = change.attributes().getOrDefault(ReserveTime.ATTRIBUTE, "");
+        // The broker rejects an invalid value.
+        return ReserveTime.parse(hours).isEmpty()
+                ? Optional.empty()
+                : RetentionPreview.of(broker, current, ReserveTime.parse(hours).getAsLong());
+    }
+
+    /** A broker activates only a value that changes. Removing a short one first loses nothing, because the broker's then applies. */
+    private static void clearInheritedRetention(BrokerClient broker, TopicConfig current, TopicConfig changed) {
+        long hours = ReserveTime.hoursOf(changed);
+        if (hours != ReserveTime.DEFAULT
+                && hours == ReserveTime.hoursOf(current)
+                && StorageAdmin.read(broker, current.name(), 1).stream()
+                        .flatMap(status -> status.topics().stream())
+                        .anyMatch(topic -> topic.inherited() && hours < topic.retentionHours())) {
+            broker.putTopic(current.withAttributes(Map.of(ReserveTime.ATTRIBUTE, "-1")));
+        }
+    }
+
+    private static String retentionText(BrokerClient broker, TopicConfig topic, TopicChange change) {
+        if (!change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
+            return "";
+        }
+        if (!broker.runtime().supportsDrain()) {
+            return "; Apache RocketMQ applies reserve.time only to its own tiered store";
+        }
+        long hours = ReserveTime.hoursOf(topic);
+        return hours == ReserveTime.DEFAULT ? ", the broker's retention" : ", retention " + ReserveTime.format(hours);
+    }
+
     /** Changes the topic where it exists, and creates it nowhere. */
     public List<Outcome> update(Scope scope, String topic, TopicChange change) {
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
         scope.requireOneCluster(found);
         return discovery.change(found, (broker, current) -> {
             TopicConfig changed = change.applyTo(current);
+            if (change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
+                clearInheritedRetention(broker, current, changed);
+            }
             broker.putTopic(changed.withAttributes(change.attributes()));
-            return "updated to " + text(changed);
+            return "updated to " + text(changed) + retentionText(broker, changed, change);
         });
     }
 

@@ -74,8 +74,8 @@ public final class ApplyCommand extends DestructiveCommand {
         changes.forEach(change -> output().line(change.line()));
         List<Change> destructive = changes.stream().filter(Change::destructive).toList();
         if (!destructive.isEmpty() && !prune) {
-            return fail("nothing was changed: fewer read queues would hide messages of " + subjects(destructive)
-                    + "; add --prune to do so");
+            return fail("nothing was changed: fewer read queues or a shorter retention would hide messages of "
+                    + subjects(destructive) + "; add --prune to do so");
         }
         if (!destructive.isEmpty() && !dryRun) {
             confirm("delete or shrink " + subjects(destructive));

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.broker.topic.internal.TopicAttributes;
 import io.pharos.protocol.broker.CreateGroup;
@@ -16,6 +17,7 @@ import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,7 +165,7 @@ final class Planner {
                 broker,
                 existing == null ? Map.of() : Exporter.topic(existing),
                 Exporter.topic(after),
-                existing != null && after.readQueues() < existing.readQueues(),
+                existing != null && hidesMessages(broker, existing, after),
                 () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
     }
 
@@ -174,6 +176,15 @@ final class Planner {
         after.forEach((key, value) -> edits.put("+" + key, value));
         before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(key -> edits.put("-" + key, ""));
         return edits;
+    }
+
+    private static boolean hidesMessages(BrokerState broker, TopicConfig before, TopicConfig after) {
+        long hours = ReserveTime.hoursOf(after);
+        return after.readQueues() < before.readQueues()
+                || (hours != ReserveTime.hoursOf(before)
+                        && RetentionPreview.of(broker.broker(), before, hours)
+                                .filter(RetentionPreview::losesMessages)
+                                .isPresent());
     }
 
     private void planGroup(BrokerState broker, String name, ClusterFile.Group wanted) {

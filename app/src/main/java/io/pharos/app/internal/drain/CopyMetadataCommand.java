@@ -43,6 +43,10 @@ public final class CopyMetadataCommand extends ClientCommand {
                             if (!copied.quotas().isEmpty()) {
                                 output().line("Quotas" + action + to + ": " + names(copied.quotas()));
                             }
+                            if (!copied.retentionNotCopied().isEmpty()) {
+                                output().line("Topics whose reserve.time is left out, because it expires nothing on "
+                                        + from + " and would on " + to + ": " + names(copied.retentionNotCopied()));
+                            }
                             if (!copied.differingTopics().isEmpty()) {
                                 output().line("Topics that keep their own settings there: "
                                         + names(copied.differingTopics()));

@@ -3,6 +3,7 @@ package io.pharos.app.internal.topic;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -11,6 +12,7 @@ import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
 import io.pharos.app.internal.cli.Table;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -134,8 +136,17 @@ public final class TopicCommand extends CommandGroup {
                 throw usage("give a setting to change, such as --queues");
             }
             TopicAdmin topics = new TopicAdmin(admin());
+            List<String> risks = new ArrayList<>();
             if (topics.removesReadQueues(scope.get(), topic, change)) {
-                confirm("remove read queues of " + topic + ", which hides their messages from consumers");
+                risks.add("remove read queues of " + topic + ", which hides their messages from consumers");
+            }
+            List<RetentionPreview> losses = topics.retentionLosses(scope.get(), topic, change);
+            if (!losses.isEmpty()) {
+                losses.forEach(preview -> preview.describe().forEach(output()::line));
+                risks.add("change the retention of " + topic + ", which expires its older messages for good");
+            }
+            if (!risks.isEmpty()) {
+                confirm(String.join(", and ", risks));
             }
             return output().outcomes(topics.update(scope.get(), topic, change));
         }

@@ -4,8 +4,11 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,7 +41,30 @@ final class TopicSettingsOptions {
             description = "Stores a message once per id within this time: 1s to 24h, such as 10m, or off.")
     private @Nullable String dedup;
 
+    @Option(
+            names = "--retention",
+            paramLabel = "TIME",
+            description = "How long messages are kept: whole hours or days, such as 12h or 30d, forever, or default.")
+    private @Nullable String retention;
+
+    private static long hours(String retention) {
+        Matcher parts = Pattern.compile("([1-9][0-9]{0,5})([hd])").matcher(retention);
+        if (parts.matches()) {
+            return Long.parseLong(parts.group(1)) * (parts.group(2).equals("d") ? 24 : 1);
+        }
+        return switch (retention) {
+            case "forever" -> ReserveTime.FOREVER_HOURS;
+            case "default" -> -1;
+            default ->
+                throw AdminException.invalid(
+                        "--retention must be whole hours or days, such as 12h or 30d, or forever, or default");
+        };
+    }
+
     TopicChange get() {
+        if (retention != null) {
+            attributes.put(ReserveTime.ATTRIBUTE, Long.toString(hours(retention)));
+        }
         if (dedup != null) {
             if (Deduplication.parseWindow(dedup) < 0) {
                 throw AdminException.invalid("--dedup must be 1s to 24h, such as 30s, 10m or 2h, or off");

@@ -1,0 +1,122 @@
+package io.pharos.app;
+
+import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.internal.cli.Terminal;
+import io.pharos.app.internal.storage.StorageText;
+import io.pharos.base.FileOps;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.S3Keys;
+import io.pharos.broker.config.internal.TierKeys;
+import io.pharos.broker.tier.internal.Restore;
+import io.pharos.server.config.InvalidConfig;
+import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.object.ObjectStores;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code pharos restore}. It runs without a cluster, on the machine that gets the store. */
+@Command(
+        mixinStandardHelpOptions = true,
+        name = "restore",
+        description = "Rebuilds a broker's store from the backup in its second tier.",
+        sortOptions = false)
+final class RestoreCommand implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--from", required = true, paramLabel = "URL", description = "The broker's tieredStoreUrl.")
+    private String url = "";
+
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIRECTORY",
+            description = "The new store; it must be empty or missing.")
+    private Path data = Path.of("");
+
+    @Option(
+            names = {"-c", "--configFile"},
+            paramLabel = "FILE",
+            description = "The broker's configuration, for its S3 keys.")
+    private @Nullable Path configFile;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting such as tieredS3Endpoint; wins over the file. Repeatable.")
+    private Map<String, String> settings = new HashMap<>();
+
+    @Option(
+            names = "--drill",
+            description = "Tests the backup: the original broker keeps the tier, and the copy only reads from it.")
+    private boolean drill;
+
+    @Override
+    public Integer call() {
+        CommandLine line = VersionCommand.lineOf(spec);
+        try {
+            ObjectStores.checkUrl(url);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandLine.ParameterException(line, "--from: " + invalid.getMessage());
+        }
+        Map<String, String> flags = new HashMap<>(settings);
+        flags.put(TierKeys.URL.name(), url);
+        flags.put(BrokerKeys.STORE_PATH_ROOT_DIR.name(), data.toString());
+        try {
+            BrokerConfig config = BrokerCommand.read(configFile, flags, List.of());
+            requireNoCommitLog(
+                    config.place(BrokerKeys.STORE_PATH_COMMIT_LOG), config.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+            try (ObjectStore objects = ObjectStores.openExisting(url, S3Keys.settings(config))) {
+                print(line, Restore.run(objects, config.place(BrokerKeys.STORE_PATH_ROOT_DIR), !drill));
+            }
+            return ClientCommand.DONE;
+        } catch (IOException | InvalidConfig failure) {
+            String cause =
+                    failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
+            line.getErr().println("pharos restore: " + Terminal.safe(cause));
+            return ClientCommand.FAILED;
+        }
+    }
+
+    /** The restore itself checks only the store's root. */
+    private static void requireNoCommitLog(Path log, Path root) throws IOException {
+        if (!log.startsWith(root)
+                && Files.isDirectory(log)
+                && !FileOps.system().list(log).isEmpty()) {
+            throw new IOException("storePathCommitLog " + log
+                    + " is not empty, and nothing was restored; name a new or empty directory");
+        }
+    }
+
+    private void print(CommandLine line, Restore.Result result) {
+        result.warnings()
+                .forEach(warning -> line.getErr().println("pharos restore: warning: " + Terminal.safe(warning)));
+        Stream.of(
+                        "Restored broker " + result.brokerName() + " of cluster " + result.cluster() + " into " + data
+                                + ".",
+                        "Messages and state are those of " + Instant.ofEpochMilli(result.upToMillis())
+                                + ". Later changes are not in the backup.",
+                        "The messages stay in the tier: " + result.packs() + " objects, "
+                                + StorageText.size(result.storedBytes()) + ".",
+                        "Start the broker on this directory with tieredStoreUrl=" + url + ".",
+                        drill
+                                ? "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers."
+                                : "This store now owns the tier. Start the other replicas with empty directories.")
+                .forEach(text -> line.getOut().println(Terminal.safe(text)));
+    }
+}

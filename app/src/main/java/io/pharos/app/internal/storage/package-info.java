@@ -1,0 +1,5 @@
+/** The {@code storage} commands. */
+@NullMarked
+package io.pharos.app.internal.storage;
+
+import org.jspecify.annotations.NullMarked;
