@@ -139,6 +139,26 @@ declare namespace Api {
     type Quota = { kind: string; name: string; limits: Record<string, number | undefined>; brokers: string[] };
     type Quotas = Report<{ quotas: Quota[]; total: number }>;
 
+    type Tier = {
+        url: string;
+        storedBytes: number;
+        lagMillis: number;
+        backup: boolean;
+        backupMillis: number;
+        problem: string;
+    };
+    type TopicStorage = {
+        name: string;
+        retentionHours: number;
+        inherited: boolean;
+        messages: number;
+        localBytes: number;
+        tierBytes: number;
+        tierOnlyMessages: number;
+    };
+    type BrokerStorage = { retentionHours: number; localBytes: number; tier: Tier | null; topics: TopicStorage[] };
+    type Storage = Report<{ brokers: { broker: string; storage: BrokerStorage }[] }>;
+
     type AclEntry = { policy: string; resource: string; actions: string[]; sourceIps: string[]; decision: string };
     type Account = { name: string; superUser: boolean; enabled: boolean; source: string; brokers: string[] };
     type BrokerUser = Account & { previousSecretUntil: string | null; entries: AclEntry[] };

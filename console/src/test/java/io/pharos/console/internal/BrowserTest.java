@@ -206,6 +206,24 @@ class BrowserTest {
     }
 
     @Test
+    void lowersARetentionAfterAPreviewAndShowsTheStorage() {
+        cluster.createTopic("orders", 1);
+        TestCluster.send(broker, "orders", "an order");
+        open("/topics/orders");
+        button("Edit").click();
+        field("Set attributes").fill("reserve.time=6");
+        button("Save").click();
+        assertThat(page.locator("dialog")).containsText("the retention changes from 3d to 6h");
+        field("Expire older messages for good").check();
+        button("Save").click();
+        assertThat(page.locator("dialog")).hasCount(0);
+
+        link("Storage").click();
+
+        assertThat(page.locator("tbody tr")).containsText(Pattern.compile("orders\\s*6 h\\s*1"));
+    }
+
+    @Test
     void markupStaysText() {
         cluster.createTopic("orders", 1);
         TestCluster.send(broker, "orders", 0, MARKUP.getBytes(UTF_8), "KEYS\u0001" + MARKUP + "\u0002");

@@ -35,6 +35,7 @@ public final class ClusterApi implements AutoCloseable {
         new BrokerApi(reader, writer, drains).register(routes);
         new UserApi(reader, writer).register(routes);
         new QuotaApi(reader, writer).register(routes);
+        new StorageApi(reader).register(routes);
         new ReplicationApi(reader).register(routes);
     }
 

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.RouteExplainer;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
@@ -17,6 +18,7 @@ import io.pharos.protocol.frame.Quoted;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The routes under {@code /api/topics}, except those for messages. */
 final class TopicApi {
@@ -67,7 +69,16 @@ final class TopicApi {
     }
 
     private List<Outcome> update(Input input) {
-        input.allow("readQueues", "writeQueues", "permission", "ordered", "attributes", "cluster", "brokers", "force");
+        input.allow(
+                "readQueues",
+                "writeQueues",
+                "permission",
+                "ordered",
+                "attributes",
+                "cluster",
+                "brokers",
+                "force",
+                "expire");
         String name = input.path("topic");
         TopicChange change = settings(input, "readQueues", "writeQueues");
         if (change.isEmpty()) {
@@ -79,6 +90,15 @@ final class TopicApi {
                 && !input.flag("force")) {
             throw new ApiException(
                     409, "force", "fewer read queues hide the messages in the removed ones from consumers; confirm it");
+        }
+        List<RetentionPreview> losses = topics.retentionLosses(scope(input), name, change);
+        if (!losses.isEmpty() && !input.flag("expire")) {
+            throw new ApiException(
+                    409,
+                    "expire",
+                    losses.stream()
+                            .flatMap(preview -> preview.describe().stream())
+                            .collect(Collectors.joining(" ")));
         }
         return topics.update(scope(input), name, change);
     }

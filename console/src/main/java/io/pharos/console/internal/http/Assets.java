@@ -50,7 +50,7 @@ public final class Assets {
     public void register(RoutesConfig routes) {
         routes.get("/assets/{version}/<file>", this::file);
         routes.get("/", this::page);
-        for (String section : List.of("topics", "groups", "messages", "brokers", "users", "quotas")) {
+        for (String section : List.of("topics", "groups", "messages", "brokers", "users", "quotas", "storage")) {
             routes.get("/" + section, this::page);
             routes.get("/" + section + "/<view>", this::page);
         }

@@ -9,6 +9,7 @@ import { Login } from "./pages/login.js";
 import { Messages } from "./pages/messages.js";
 import { Overview } from "./pages/overview.js";
 import { Quotas } from "./pages/quotas.js";
+import { StoragePage } from "./pages/storage.js";
 import { Topic } from "./pages/topic.js";
 import { Topics } from "./pages/topics.js";
 import { User } from "./pages/user.js";
@@ -31,6 +32,8 @@ function page() {
             return name ? h(User, { key: name, name }) : h(Users, null);
         case "quotas":
             return h(Quotas, null);
+        case "storage":
+            return h(StoragePage, null);
         case "messages":
             return h(Messages, null);
         default:

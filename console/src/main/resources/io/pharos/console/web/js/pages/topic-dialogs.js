@@ -63,6 +63,7 @@ export function CreateTopic({ onClose }) {
 export function EditTopic({ name, placements, complete, onClose }) {
     const [broker, setBroker] = useState("");
     const [readQueues, setReadQueues] = useState("");
+    const [setsRetention, setSetsRetention] = useState(false);
     const selected = placements.filter((placement) => broker === "" || placement.broker === broker);
     /**
      * A setting that differs between the selected brokers starts empty, which keeps it.
@@ -96,6 +97,7 @@ export function EditTopic({ name, placements, complete, onClose }) {
     const onInput = (values) => {
         setReadQueues(values.brokers === broker ? values.readQueues : "");
         setBroker(values.brokers);
+        setSetsRetention(values.attributes.includes("reserve.time"));
     };
     const brokers = {
         "": t("All brokers"),
@@ -120,6 +122,7 @@ export function EditTopic({ name, placements, complete, onClose }) {
                 type: "checkbox",
                 label: t("Hide the messages in the removed queues from consumers"),
             }),
+        setsRetention && field({ name: "expire", type: "checkbox", label: t("Expire older messages for good") }),
     );
 }
 

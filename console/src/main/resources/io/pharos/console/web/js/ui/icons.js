@@ -10,6 +10,7 @@ const PATHS = {
     brokers: "M4 4h16v7H4zM4 13h16v7H4zM7.5 7.5h.5M7.5 16.5h.5",
     users: "M12 3 5 6v5.5c0 4.2 2.8 7.7 7 9.5 4.2-1.8 7-5.3 7-9.5V6zM9 12l2.2 2.2L15 10",
     quotas: "M4.5 18a9 9 0 1 1 15 0M12 14l4-5",
+    storage: "M5 6a7 3 0 1 0 14 0A7 3 0 1 0 5 6v12a7 3 0 0 0 14 0V6M5 12a7 3 0 0 0 14 0",
     nameServer: `${CIRCLE}M15.5 8.5l-2 5-5 2 2-5z`,
     search: "M11 4a7 7 0 1 0 0 14 7 7 0 0 0 0-14zM16 16l4.5 4.5",
     plus: "M12 5v14M5 12h14",

@@ -16,6 +16,7 @@ const sections = () => [
     { name: "groups", href: "/groups", key: "g", label: t("Consumer groups") },
     { name: "messages", href: "/messages", key: "m", label: t("Messages") },
     { name: "brokers", href: "/brokers", key: "b", label: t("Brokers") },
+    { name: "storage", href: "/storage", key: "s", label: t("Storage") },
     { name: "users", href: "/users", key: "u", label: t("Users") },
     { name: "quotas", href: "/quotas", key: "q", label: t("Quotas") },
 ];
