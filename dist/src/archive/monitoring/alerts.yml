@@ -162,3 +162,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps denying requests."
           runbook: docs/monitoring.md#pharosrequestsdenied
+
+      - alert: PharosTierFailing
+        expr: pharos_tier_healthy == 0 or rate(pharos_tier_read_failures_total[2m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its second tier."
+          runbook: docs/monitoring.md#pharostierfailing
+
+      - alert: PharosUploadLagging
+        expr: |
+          pharos_tier_upload_lag_seconds > 2 * pharos_tier_window_seconds + 60
+          and on (job, instance) pharos_replica_master == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uploads too slowly."
+          runbook: docs/monitoring.md#pharosuploadlagging

@@ -231,3 +231,42 @@ tests:
             exp_annotations:
               summary: a keeps denying requests.
               runbook: docs/monitoring.md#pharosrequestsdenied
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_tier_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
+    alert_rule_test:
+      - {alertname: PharosTierFailing, eval_time: 20m}
+      - alertname: PharosTierFailing
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a}
+            exp_annotations:
+              summary: a cannot use its second tier.
+              runbook: docs/monitoring.md#pharostierfailing
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_tier_healthy{job="pharos",instance="a"}', values: 1x41}
+      - {series: 'pharos_tier_read_failures_total{job="pharos",instance="a"}', values: 0x20 1+1x20}
+    alert_rule_test:
+      - {alertname: PharosTierFailing, eval_time: 20m}
+      - alertname: PharosTierFailing
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a}
+            exp_annotations:
+              summary: a cannot use its second tier.
+              runbook: docs/monitoring.md#pharostierfailing
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_tier_upload_lag_seconds{job="pharos",instance="a"}', values: 900x20 2000x20}
+      - {series: 'pharos_tier_window_seconds{job="pharos",instance="a"}', values: 900x41}
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x41}
+    alert_rule_test:
+      - {alertname: PharosUploadLagging, eval_time: 20m}
+      - alertname: PharosUploadLagging
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a}
+            exp_annotations:
+              summary: a uploads too slowly.
+              runbook: docs/monitoring.md#pharosuploadlagging

@@ -77,6 +77,15 @@ class ArchiveTest {
     }
 
     @Test
+    void shipsTheS3ClientWithItsNotice() {
+        assertThat(installation.file("NOTICE")).content().contains("AWS SDK for Java");
+        assertThat(installation.file("lib/classpath"))
+                .content()
+                .contains("lib/s3-", "lib/url-connection-client-")
+                .doesNotContain("netty-nio-client");
+    }
+
+    @Test
     void shipsTheHelmChartAndTheMonitoringFiles() {
         assertThat(installation.file("helm/pharos/templates/_server.tpl")).isNotEmptyFile();
         assertThat(installation.file("helm/pharos/scripts/start")).isNotEmptyFile();
