@@ -25,6 +25,7 @@ enum ReplicaState {
     OFFSETS,
     SETTINGS,
     QUOTAS,
+    RETENTION,
     USERS,
     QUEUES,
     DELAYS,
@@ -39,6 +40,7 @@ enum ReplicaState {
             case OFFSETS -> broker.offsets().entries();
             case USERS -> UserLoad.read(broker);
             case QUOTAS -> QuotaLoad.read(broker);
+            case RETENTION -> RetentionLoad.read(broker);
             case SETTINGS -> settings(broker);
             case QUEUES ->
                 broker.topics().values().stream().collect(Collectors.toMap(TopicConfig::name, broker::ranges));

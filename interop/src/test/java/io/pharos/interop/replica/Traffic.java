@@ -24,6 +24,7 @@ final class Traffic implements AutoCloseable {
             OffsetLoad::new,
             MetadataLoad::new,
             QuotaLoad::new,
+            RetentionLoad::new,
             UserLoad::new);
 
     private static final String BALLAST = "ballast";
