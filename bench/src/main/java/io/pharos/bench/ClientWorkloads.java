@@ -99,7 +99,7 @@ final class ClientWorkloads {
         }
     }
 
-    private static int receive(MessagingSystem.Receiver receiver, int atLeast, Consumer<byte[]> bodies) {
+    static int receive(MessagingSystem.Receiver receiver, int atLeast, Consumer<byte[]> bodies) {
         int received = 0;
         while (received < atLeast) {
             int polled = receiver.poll(TIMEOUT, bodies);

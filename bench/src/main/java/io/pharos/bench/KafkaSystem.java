@@ -65,6 +65,10 @@ final class KafkaSystem implements MessagingSystem {
                 .start();
     }
 
+    Path logs() {
+        return home.resolve("logs");
+    }
+
     @Override
     public String name() {
         return "Kafka";
@@ -77,8 +81,14 @@ final class KafkaSystem implements MessagingSystem {
 
     @Override
     public void createTopic(String topic) throws IOException {
+        createTopics(List.of(topic));
+    }
+
+    void createTopics(List<String> topics) throws IOException {
         try (Admin admin = Admin.create(settings(Map.of()))) {
-            admin.createTopics(List.of(new NewTopic(topic, QUEUES, (short) 1)))
+            admin.createTopics(topics.stream()
+                            .map(topic -> new NewTopic(topic, QUEUES, (short) 1))
+                            .toList())
                     .all()
                     .toCompletionStage()
                     .toCompletableFuture()

@@ -9,6 +9,7 @@ import io.pharos.client.producer.Producer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,19 +19,45 @@ import org.jspecify.annotations.Nullable;
 /** A Pharos name server and broker as the launcher starts them. */
 final class PharosSystem implements MessagingSystem {
     private final Server nameServer;
-    private final Server broker;
+    private final Server.Plan plan;
+    private Server broker;
     private final PharosClient client;
     private final Path launcher;
 
     PharosSystem(Path launcher) throws IOException {
+        this(launcher, Map.of());
+    }
+
+    PharosSystem(Path launcher, Map<String, String> brokerSettings) throws IOException {
         this.launcher = launcher;
         Server.Launcher start = new Server.Launcher(List.of(), Path.of(""), launcher);
         nameServer = Server.start(Server.Kind.PHAROS, start);
-        Map<String, String> settings = Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", address());
-        broker = Server.start(
-                Server.Kind.PHAROS, start, Server.Plan.fresh(Server.Role.BROKER, settings), Server.Question.ANY);
+        Map<String, String> settings = new HashMap<>(brokerSettings);
+        settings.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", address()));
+        plan = Server.Plan.fresh(Server.Role.BROKER, settings);
+        broker = Server.start(Server.Kind.PHAROS, start, plan, Server.Question.ANY);
         client = PharosClient.connect(address());
         client.queues("TBW102");
+    }
+
+    PharosClient client() {
+        return client;
+    }
+
+    Server broker() {
+        return broker;
+    }
+
+    Path store() {
+        return plan.home().resolve("store");
+    }
+
+    /** Kills the broker, unless it is dead, and starts it on the same files with further settings. */
+    void restartBroker(Map<String, String> settings) throws IOException {
+        plan.settings().putAll(settings);
+        broker.kill();
+        broker = Server.start(
+                Server.Kind.PHAROS, new Server.Launcher(List.of(), Path.of(""), launcher), plan, Server.Question.ANY);
     }
 
     String address() {

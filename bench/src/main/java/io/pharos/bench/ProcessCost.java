@@ -93,6 +93,11 @@ final class ProcessCost {
         return number(pid, "io", "write_bytes:");
     }
 
+    /** Bytes that the process has caused to be read from a disk. */
+    static long readBytes(long pid) {
+        return number(pid, "io", "read_bytes:");
+    }
+
     /** Bytes that all processes have had written to the disk that holds a file. */
     static long diskBytes(Path file) {
         try {

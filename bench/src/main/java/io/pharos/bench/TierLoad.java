@@ -1,0 +1,136 @@
+package io.pharos.bench;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminConfig;
+import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.base.Clock;
+import io.pharos.protocol.internal.storage.GetStorageStatus;
+import io.pharos.protocol.internal.storage.StorageStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Fills brokers for {@link TierBenchmark}, and waits for their uploads. */
+final class TierLoad {
+    private static final int IN_FLIGHT = 4_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private TierLoad() {}
+
+    /** Sends one message. The callback receives null on success. */
+    interface Send {
+        void send(int number, byte[] body, Consumer<@Nullable Throwable> callback);
+    }
+
+    static List<String> topics(int count) {
+        return IntStream.range(0, count).mapToObj(number -> "orders-" + number).toList();
+    }
+
+    private static AdminClient admin(PharosSystem pharos) {
+        return new AdminClient(new AdminConfig(List.of(pharos.address()), TIMEOUT, null, null), Clock.system());
+    }
+
+    static void createTopics(PharosSystem pharos, List<String> topics, int queues) {
+        TopicChange settings = new TopicChange(queues, queues, null, null, Map.of());
+        try (AdminClient admin = admin(pharos)) {
+            new Discovery(admin)
+                    .brokers()
+                    .value()
+                    .get(0)
+                    .putTopics(topics.stream()
+                            .map(topic -> settings.applyTo(TopicAdmin.defaults(topic)))
+                            .toList());
+        }
+        topics.forEach(pharos.client()::queues);
+    }
+
+    static void produce(int messages, int bodyBytes, Send send) {
+        JsonOrders orders = new JsonOrders(bodyBytes);
+        Semaphore window = new Semaphore(IN_FLIGHT);
+        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+        for (int number = 0; number < messages && failed.get() == null; number++) {
+            window.acquireUninterruptibly();
+            send.send(number, orders.next(), failure -> {
+                failed.compareAndSet(null, failure);
+                window.release();
+            });
+        }
+        window.acquireUninterruptibly(IN_FLIGHT);
+        if (failed.get() != null) {
+            throw new IllegalStateException("a send failed", failed.get());
+        }
+    }
+
+    /** Sends to the topics in turn, each with a producer of its own. */
+    static void interleave(
+            List<String> topics, int messages, int bodyBytes, Function<String, MessagingSystem.Sender> open) {
+        List<MessagingSystem.Sender> senders = topics.stream().map(open).toList();
+        try {
+            produce(
+                    messages,
+                    bodyBytes,
+                    (number, body, callback) ->
+                            senders.get(number % senders.size()).send(body, callback));
+        } finally {
+            senders.forEach(MessagingSystem.Sender::close);
+        }
+    }
+
+    static StorageStatus awaitUploaded(PharosSystem pharos) throws IOException {
+        return pollStatus(pharos, null, status -> requireNonNull(status.tier()).lagBytes() == 0);
+    }
+
+    /** Returns the first status that meets a condition. It lists the topic, if there is one. */
+    static StorageStatus pollStatus(PharosSystem pharos, @Nullable String topic, Predicate<StorageStatus> condition)
+            throws IOException {
+        long start = System.nanoTime();
+        try (AdminClient admin = admin(pharos)) {
+            while (true) {
+                StorageStatus status = admin.read(
+                        "127.0.0.1:" + pharos.broker().port(),
+                        new GetStorageStatus(topic, topic == null ? 0 : 1),
+                        StorageStatus::decode);
+                if (condition.test(status)) {
+                    return status;
+                }
+                if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                    throw new IOException("the tier did not get there: " + status);
+                }
+                Server.pause(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    /** Flushes a directory's files, and drops them from the page cache. */
+    static void evict(Path directory) throws IOException {
+        Server.command("sync", "-f", directory.toString());
+        Server.command(
+                "find",
+                directory.toString(),
+                "-ignore_readdir_race",
+                "-type",
+                "f",
+                "-size",
+                "+0",
+                "-exec",
+                "dd",
+                "if={}",
+                "iflag=nocache",
+                "count=0",
+                "status=none",
+                ";");
+    }
+}
