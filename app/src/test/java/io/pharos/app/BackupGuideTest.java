@@ -1,0 +1,209 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.storage.StorageAdmin;
+import io.pharos.app.internal.cli.Environment;
+import io.pharos.base.Clock;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.testkit.Minio;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/backup.md. */
+class BackupGuideTest {
+    private static final String RESTORE =
+            "restore --from s3://pharos/broker-a --data /var/lib/pharos/broker -c broker.conf";
+    private static final String DRILL = "restore --from s3://pharos/broker-a --data /tmp/drill -c broker.conf --drill";
+
+    @TempDir
+    Path directory;
+
+    private String url;
+    private ReplicaRig rig;
+
+    @Test
+    void aGroupIsRestoredFromADirectoryUnderItsOldControllers() throws Exception {
+        destroyAndRestore("file://" + directory.resolve("tier"), Map.of(), false);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void aWholeClusterIsRestoredFromMinio() throws Exception {
+        Optional<Minio> started = Minio.start(directory.resolve("minio"), "backup and restore with MinIO");
+        assumeTrue(started.isPresent());
+        try (Minio minio = started.orElseThrow()) {
+            destroyAndRestore("s3://" + Minio.BUCKET + "/broker-a", minio.settings(), true);
+
+            assertThat(offline(asWritten(RESTORE).replace("broker3", "other") + " --set tieredS3SecretKey=wrong")
+                            .err())
+                    .contains("the secret key is wrong");
+            assertThat(offline(asWritten(RESTORE).replace("broker3", "other").replace("s3://pharos", "s3://absent"))
+                            .err())
+                    .contains("the bucket does not exist");
+        }
+    }
+
+    private void destroyAndRestore(String tierUrl, Map<String, String> s3, boolean losesControllers) throws Exception {
+        url = tierUrl;
+        List<String> settings = new ArrayList<>(
+                page().lines().filter(line -> line.matches("tiered\\w+=.*")).toList());
+        settings.addAll(List.of("tieredStoreUrl=" + url, "tieredWindowSeconds=1", "permissionGraceSeconds=0"));
+        s3.forEach((key, value) -> settings.add(key + "=" + value));
+        Files.write(directory.resolve("broker.conf"), settings);
+        try (ReplicaRig group = new ReplicaRig(directory, 1, settings.toArray(String[]::new))) {
+            rig = group;
+            rig.startGroup(2);
+            List<String> sent = fillAndAwaitBackup();
+            assertThat(follow("storage verify --deep")).containsPattern("b [1-9]\\d* \\S+ 0 0 ");
+            assertThat(rig.broker(1).config().values().toString())
+                    .contains(url)
+                    .doesNotContain(Minio.ACCESS_KEY, Minio.SECRET_KEY);
+            assertThat(offline(asWritten(DRILL)).out()).contains("This is a drill");
+            sent.addAll(rig.send(1, "after the drill", 1, 10));
+            awaitBackup();
+
+            rig.stopNameServers();
+            for (int machine : List.of(2, 1)) {
+                rig.stop(machine);
+                rig.moveAway(rig.directory(machine));
+            }
+            if (losesControllers) {
+                rig.moveAway(rig.nameServerDirectory(1));
+            }
+            rig.startNameServers();
+
+            TestCluster.Result restored = offline(asWritten(RESTORE));
+            assertThat(restored.out())
+                    .as(restored.err())
+                    .contains("Restored broker b of cluster DefaultCluster", "Messages and state are those of 2");
+            rig.start(3);
+            if (!losesControllers) {
+                await().untilAsserted(() -> assertThat(rig.run(asWritten("broker elect broker-a --force") + " --yes")
+                                + rig.info(3, "pharosRole"))
+                        .endsWith("master"));
+            }
+            await().until(() -> rig.info(3, "pharosRole").equals("master"));
+            rig.start(4);
+            rig.awaitHealthy();
+
+            checkRestored(sent);
+        }
+    }
+
+    private List<String> fillAndAwaitBackup() {
+        rig.awaitOutput("topic create orders -q 1 --retention 30d", "ok");
+        rig.awaitOutput("quota set --topic orders --messages-in 100000", "ok");
+        rig.awaitOutput("user create shop --secret-file " + secretFile(), "ok");
+        List<String> sent = rig.send(1, "order", 30, 50_000);
+        rig.broker(1).putGroup(GroupConfig.of("billing"));
+        rig.broker(1).commit("billing", ReplicaRig.TOPIC, 0, 12);
+        rig.send(1, "timer", 1, 10, "TIMER_DELAY_SEC=7200");
+        TestCluster.send(rig.broker(1), ReplicaRig.TOPIC, "half", "TRAN_MSG=true", "PGROUP=producers", "UNIQ_KEY=half");
+        awaitBackup();
+        return sent;
+    }
+
+    private Path secretFile() {
+        try {
+            return Files.writeString(directory.resolve("secret"), "the-secret-of-the-shop");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** An idle broker uploads no backup, so this keeps changing a group. */
+    private void awaitBackup() {
+        long now = Clock.system().wallMillis();
+        await().until(() -> {
+            rig.broker(1)
+                    .putGroup(GroupConfig.of("probe"), (int) (Clock.system().wallMillis() % 1_000));
+            return StorageAdmin.read(rig.broker(1), null, 0)
+                            .orElseThrow()
+                            .tier()
+                            .backupMillis()
+                    > now + 200;
+        });
+    }
+
+    private void checkRestored(List<String> sent) throws IOException {
+        rig.awaitMessagesEverywhere(sent);
+        for (int machine : List.of(3, 4)) {
+            BrokerClient replica = rig.broker(machine);
+            await().untilAsserted(() -> {
+                assertThat(replica.offsets().get("billing", ReplicaRig.TOPIC, 0))
+                        .isEqualTo(12);
+                assertThat(replica.runtime().openTransactions()).isEqualTo(1);
+            });
+        }
+        rig.awaitOutput(asWritten("storage status"), "b orders 30d 31 0B ");
+        rig.awaitOutput("quota list", "topic orders 100000");
+        rig.awaitOutput("user list", "shop");
+        assertThat(follow("storage verify")).containsPattern("b [1-9]\\d* \\S+ 0 0 ");
+
+        sent.addAll(rig.send(3, "after the restore", 1, 10));
+        rig.advanceClock(Duration.ofHours(3));
+        sent.add("timer0");
+        rig.awaitMessagesEverywhere(sent);
+    }
+
+    @Test
+    void badInputRestoresAndDeletesNothing() throws Exception {
+        Path tier = Files.createDirectory(directory.resolve("tier"));
+        Path used = Files.createDirectory(directory.resolve("used"));
+        Path file = Files.writeString(used.resolve("file"), "kept");
+        Path data = directory.resolve("data");
+        Map<String, String> errors = Map.of(
+                "--from file://" + tier + " --data " + used, "is not an empty directory",
+                "--from file://" + tier + " --data " + file, "is not an empty directory",
+                "--from file://" + tier + " --data " + data, "has no backup",
+                "--from file://" + tier + "2 --data " + data, "does not exist",
+                "--from file://" + tier + " --data " + data + " --set storePathCommitLog=" + used, "is not empty",
+                "--from s3://bucket --data " + data, "set tieredS3Region");
+
+        errors.forEach((options, error) -> {
+            TestCluster.Result result = offline("restore " + options);
+            assertThat(result.err()).contains(error);
+            assertThat(result.code()).isEqualTo(1);
+        });
+        assertThat(offline("restore --from " + tier + " --data " + data).code()).isEqualTo(2);
+        assertThat(file).hasContent("kept");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("tier", "used");
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(Path.of("../docs/backup.md"));
+    }
+
+    /** A command of the page, with this test's names. */
+    private String asWritten(String command) throws IOException {
+        assertThat(page()).contains("pharos " + command + "\n");
+        return command.replace("elect broker-a", "elect b")
+                .replace("/tmp/drill", directory.resolve("drill").toString())
+                .replace("/var/lib/pharos/broker", directory.resolve("broker3").toString())
+                .replace("broker.conf", directory.resolve("broker.conf").toString())
+                .replace("s3://pharos/broker-a", url);
+    }
+
+    private String follow(String command) throws IOException {
+        return rig.run(asWritten(command));
+    }
+
+    private static TestCluster.Result offline(String line) {
+        return TestCluster.run(new Environment(Map.of(), InputStream.nullInputStream(), false, false), line);
+    }
+}
