@@ -77,6 +77,18 @@ class ArchiveTest {
     }
 
     @Test
+    void firstCommandCreatesTheClassArchiveThatLaterOnesLoad() throws Exception {
+        installation.start("mkdir /var/lib/pharos/home").succeed();
+        String command = "env HOME=/var/lib/pharos/home PHAROS_JAVA_OPTS=-Xlog:class+load"
+                + " /opt/pharos/current/bin/pharos topic --help";
+
+        assertThat(installation.start(command).succeed())
+                .contains("io.pharos.app.Main source: shared objects file (top)");
+        assertThat(installation.start("ls /var/lib/pharos/home/.cache/pharos").succeed())
+                .matches("[0-9]+\\.jsa\n");
+    }
+
+    @Test
     void shipsTheS3ClientWithItsNotice() {
         assertThat(installation.file("NOTICE")).content().contains("AWS SDK for Java");
         assertThat(installation.file("lib/classpath"))
