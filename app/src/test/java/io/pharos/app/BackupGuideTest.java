@@ -62,7 +62,7 @@ class BackupGuideTest {
         url = tierUrl;
         List<String> settings = new ArrayList<>(
                 page().lines().filter(line -> line.matches("tiered\\w+=.*")).toList());
-        settings.addAll(List.of("tieredStoreUrl=" + url, "tieredWindowSeconds=1", "permissionGraceSeconds=0"));
+        settings.addAll(List.of("tieredStoreUrl=" + url, "tieredWindowSeconds=1", "haMaxTimeSlaveNotCatchup=30000"));
         s3.forEach((key, value) -> settings.add(key + "=" + value));
         Files.write(directory.resolve("broker.conf"), settings);
         try (ReplicaRig group = new ReplicaRig(directory, 1, settings.toArray(String[]::new))) {

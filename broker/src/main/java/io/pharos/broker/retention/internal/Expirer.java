@@ -177,13 +177,14 @@ public final class Expirer implements MasterService {
         }
     }
 
-    /** A record that is lost is made up for by the next check. */
+    /** The topics of a refused record are checked again in the next run, and a new master checks them all. */
     private synchronized void flush() {
         try {
             if (isMaster && !pending.isEmpty()) {
                 var unused = log.commit(table, RetentionTable.expiryRecord(pending));
             }
         } catch (StoreRefused refused) {
+            pending.forEach(expiry -> checks.remove(expiry.topic()));
             warn(pending.get(0).topic(), String.valueOf(refused.getMessage()));
         } finally {
             pending.clear();
