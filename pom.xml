@@ -49,6 +49,7 @@
     <interop.forks>3</interop.forks>
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
+    <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
 
     <archunit.version>1.5.0</archunit.version>
@@ -284,6 +285,11 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pulsar</groupId>
+        <artifactId>pulsar-client-api</artifactId>
+        <version>${pulsar.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

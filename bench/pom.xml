@@ -35,6 +35,11 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
+    <!-- bench/client adds the implementation at run time. -->
+    <dependency>
+      <groupId>org.apache.pulsar</groupId>
+      <artifactId>pulsar-client-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-junit</artifactId>

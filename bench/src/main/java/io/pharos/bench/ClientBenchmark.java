@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -25,22 +24,29 @@ import picocli.CommandLine.Option;
         name = "bench/client",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Measures the Java client on Pharos beside Kafka's on Kafka, and prints a table.")
+        description = "Measures Pharos beside Kafka and Pulsar, each through its own Java client, and prints a table.")
 public final class ClientBenchmark implements Callable<Integer> {
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final String NO_LINGER = "Kafka, linger.ms=0";
-    private static final List<String> COLUMNS = List.of("Pharos", "Kafka", NO_LINGER);
+    private static final String FLOOR = "Floor";
+    private static final int SMALL_PER_LARGE = 3;
+    private static final List<String> COLUMNS = List.of("Pharos", "Kafka", NO_LINGER, "Pulsar", FLOOR);
 
     enum Work {
         THROUGHPUT,
+        SMALL,
+        KEYS,
+        TOPICS,
+        COLD,
+        COPIES,
         LATENCY,
         MEMORY
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private Set<Work> works = Set.of(Work.values());
+    private List<Work> works = List.of(Work.values());
 
     @Option(names = "--rounds", description = "measured rounds")
     private int rounds = 5;
@@ -48,11 +54,19 @@ public final class ClientBenchmark implements Callable<Integer> {
     @Option(names = "--warm-up", description = "rounds before those")
     private int warmUp = 2;
 
-    @Option(names = "--messages", description = "produced and consumed in one round")
+    @Option(names = "--messages", description = "of 1 KiB in one round; three times as many small ones")
     private int messages = 1_000_000;
 
     @Option(names = "--seconds", description = "of one latency round")
     private int seconds = 4;
+
+    @Option(
+            names = "--pulsar",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "includes Pulsar in throughput")
+    private boolean withPulsar = true;
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
@@ -72,39 +86,113 @@ public final class ClientBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (PharosSystem pharos = new PharosSystem(root.resolve("pharos"));
-                KafkaSystem kafka = new KafkaSystem(Files.readString(root.resolve("bench/target/kafka.classpath"))
-                        .trim())) {
-            kafka.createTopic("ready");
-            for (int round = -warmUp; round < rounds && works.contains(Work.THROUGHPUT); round++) {
-                throughput(pharos, round);
-                throughput(kafka, round);
-            }
-            for (int round = -warmUp; round < rounds && works.contains(Work.LATENCY); round++) {
-                latency(pharos, pharos.name(), pharos::sender, round);
-                latency(kafka, kafka.name(), kafka::sender, round);
-                latency(kafka, NO_LINGER, topic -> kafka.sender(topic, Map.of("linger.ms", 0)), round);
-            }
-            if (works.contains(Work.MEMORY)) {
-                memory(pharos, 1);
-                memory(pharos, ClientWorkloads.BODY_BYTES);
+        // Each workload has new servers, so that the disk holds the messages of only one.
+        for (Work work : works) {
+            int copies = work == Work.COPIES ? 3 : 1;
+            Path launcher = root.resolve("pharos");
+            try (PharosSystem pharos =
+                            copies > 1 ? PharosSystem.withCopies(launcher, copies) : new PharosSystem(launcher);
+                    KafkaSystem kafka = new KafkaSystem(classPath("kafka"), copies)) {
+                run(work, pharos, kafka);
             }
         }
         printTable();
         return 0;
     }
 
-    private void throughput(MessagingSystem system, int round) throws IOException {
-        String topic = "backlog" + round;
-        system.createTopic(topic);
-        record(system.name(), round, ClientWorkloads.produce(system, topic, messages));
+    private String classPath(String system) throws IOException {
+        return Files.readString(root.resolve("bench/target/" + system + ".classpath"))
+                .trim();
+    }
+
+    private void run(Work work, PharosSystem pharos, KafkaSystem kafka) throws IOException {
+        List<MessagingSystem> both = List.of(pharos, kafka);
+        switch (work) {
+            case THROUGHPUT -> throughput(both);
+            case SMALL -> produce(both, ProduceLoad.SMALL, messages * SMALL_PER_LARGE);
+            case KEYS -> produce(both, ProduceLoad.KEYED, messages * SMALL_PER_LARGE);
+            case TOPICS -> produce(both, ProduceLoad.MANY_TOPICS, messages);
+            case COPIES -> produce(both, ProduceLoad.REPLICATED, messages / 3);
+            case COLD -> readCold(both);
+            case LATENCY -> {
+                for (int round = -warmUp; round < rounds; round++) {
+                    latency(pharos, pharos.name(), pharos::sender, round);
+                    latency(kafka, kafka.name(), kafka::sender, round);
+                    latency(kafka, NO_LINGER, topic -> kafka.sender(topic, Map.of("linger.ms", 0)), round);
+                }
+            }
+            case MEMORY -> {
+                memory(pharos, 1);
+                memory(pharos, ClientWorkloads.BODY_BYTES);
+            }
+        }
+    }
+
+    private void throughput(List<MessagingSystem> systems) throws IOException {
+        try (PulsarSystem pulsar = withPulsar ? new PulsarSystem(classPath("pulsar")) : null) {
+            if (pulsar != null) {
+                pulsar.createTopics(List.of("ready"));
+            }
+            for (int round = -warmUp; round < rounds; round++) {
+                for (MessagingSystem system : systems) {
+                    String topic =
+                            produce(system, ProduceLoad.LARGE, messages, round).get(0);
+                    record(system.name(), round, ClientWorkloads.consume(system, topic, messages));
+                }
+                if (pulsar != null) {
+                    produce(pulsar, ProduceLoad.LARGE, messages, round);
+                }
+                floor(ProduceLoad.LARGE, messages, round);
+            }
+        }
+    }
+
+    private void produce(List<MessagingSystem> systems, ProduceLoad load, int count) throws IOException {
+        for (int round = -warmUp; round < rounds; round++) {
+            for (MessagingSystem system : systems) {
+                produce(system, load, count, round);
+            }
+            if (load.equals(ProduceLoad.SMALL)) {
+                floor(load, count, round);
+            }
+        }
+    }
+
+    /** Returns the topics, which are new. */
+    private List<String> produce(ProduceTarget system, ProduceLoad load, int count, int round) throws IOException {
+        List<String> topics = load.topicNames("round" + (round + warmUp));
+        system.createTopics(topics);
+        record(system.name(), round, load.run(system, topics, count));
         // Keeps the writeback of this log out of the next measurement.
         Server.command("sync");
-        record(system.name(), round, ClientWorkloads.consume(system, topic, messages));
+        return topics;
+    }
+
+    private void floor(ProduceLoad load, int count, int round) throws IOException {
+        record(FLOOR, round, Map.of(load.name() + ": messages/s", Floor.rate(count, load.bodyBytes())));
+    }
+
+    /** Each round reads another topic after a restart. */
+    private void readCold(List<MessagingSystem> systems) throws IOException {
+        ProduceLoad load = ProduceLoad.MANY_TOPICS;
+        List<String> topics = load.topicNames("cold");
+        for (MessagingSystem system : systems) {
+            system.createTopics(topics);
+            load.run(system, topics, messages);
+        }
+        for (int round = -warmUp; round < rounds; round++) {
+            for (MessagingSystem system : systems) {
+                system.restartCold();
+                record(
+                        system.name(),
+                        round,
+                        ClientWorkloads.consumeCold(system, topics.get(round + warmUp), messages / topics.size()));
+            }
+        }
     }
 
     private void latency(
-            MessagingSystem system, String column, Function<String, MessagingSystem.Sender> senders, int round)
+            MessagingSystem system, String column, Function<String, ProduceTarget.Sender> senders, int round)
             throws IOException {
         String topic = "latency" + COLUMNS.indexOf(column) + "_" + round;
         system.createTopic(topic);
@@ -150,8 +238,8 @@ public final class ClientBenchmark implements Callable<Integer> {
     }
 
     private void printTable() {
-        System.out.println(
-                "| median (range) | " + String.join(" | ", COLUMNS) + " | Pharos / Kafka |\n|---|---|---|---|---|");
+        System.out.println("| median (range) | " + String.join(" | ", COLUMNS) + " | Pharos / Kafka |\n|"
+                + "---|".repeat(COLUMNS.size() + 2));
         figures.forEach((figure, columns) -> {
             List<List<Double>> cells = COLUMNS.stream()
                     .map(column -> columns.getOrDefault(column, List.of()))

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,39 +18,59 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
-/** One Kafka node in KRaft mode on loopback, with the JVM options of Kafka's start script. */
+/** Kafka nodes in KRaft mode on loopback, with the JVM options of Kafka's start script. The first is the controller too. */
 final class KafkaSystem implements MessagingSystem {
     private final Path home = Files.createTempDirectory("bench-kafka-");
     private final String address = "127.0.0.1:" + Server.freePort();
-    private final Process process;
+    private final String classPath;
+    private final List<Process> nodes = new ArrayList<>();
 
     KafkaSystem(String classPath) throws IOException {
+        this(classPath, 1);
+    }
+
+    /** Each node has a copy of every partition. */
+    KafkaSystem(String classPath, int copies) throws IOException {
+        this.classPath = classPath;
         String controller = "127.0.0.1:" + Server.freePort();
-        String config = Files.write(
-                        home.resolve("server.properties"),
-                        List.of(
-                                "process.roles=broker,controller",
-                                "node.id=1",
-                                "controller.quorum.voters=1@" + controller,
-                                "listeners=PLAINTEXT://" + address + ",CONTROLLER://" + controller,
-                                "controller.listener.names=CONTROLLER",
-                                "offsets.topic.replication.factor=1",
-                                "group.initial.rebalance.delay.ms=0",
-                                "log.dirs=" + home.resolve("logs")))
-                .toString();
-        Server.command(
-                ClientBenchmark.JAVA,
-                "-cp",
-                classPath,
-                "kafka.tools.StorageTool",
-                "format",
-                "-t",
-                Uuid.randomUuid().toString(),
-                "-c",
-                config);
-        process = new ProcessBuilder(
+        String cluster = Uuid.randomUuid().toString();
+        for (int id = 1; id <= copies; id++) {
+            String listeners = id == 1 ? address + ",CONTROLLER://" + controller : "127.0.0.1:" + Server.freePort();
+            Files.write(
+                    config(id),
+                    List.of(
+                            id == 1 ? "process.roles=broker,controller" : "process.roles=broker",
+                            "node.id=" + id,
+                            "controller.quorum.voters=1@" + controller,
+                            "listeners=PLAINTEXT://" + listeners,
+                            "controller.listener.names=CONTROLLER",
+                            "offsets.topic.replication.factor=1",
+                            "group.initial.rebalance.delay.ms=0",
+                            "log.dirs=" + (id == 1 ? logs() : home.resolve("logs" + id))));
+            Server.command(
+                    ClientBenchmark.JAVA,
+                    "-cp",
+                    classPath,
+                    "kafka.tools.StorageTool",
+                    "format",
+                    "-t",
+                    cluster,
+                    "-c",
+                    config(id).toString());
+            nodes.add(start(id));
+        }
+        awaitNodes();
+    }
+
+    private Path config(int id) {
+        return home.resolve("server" + id + ".properties");
+    }
+
+    private Process start(int id) throws IOException {
+        return new ProcessBuilder(
                         ClientBenchmark.JAVA,
                         "-Xms1g",
                         "-Xmx1g",
@@ -59,14 +80,35 @@ final class KafkaSystem implements MessagingSystem {
                         "-cp",
                         classPath,
                         "kafka.Kafka",
-                        config)
+                        config(id).toString())
                 .redirectErrorStream(true)
-                .redirectOutput(home.resolve("out.log").toFile())
+                .redirectOutput(home.resolve("out" + id + ".log").toFile())
                 .start();
     }
 
-    Path logs() {
-        return home.resolve("logs");
+    private void awaitNodes() throws IOException {
+        long start = System.nanoTime();
+        try (Admin admin = Admin.create(settings(Map.of()))) {
+            while (admin.describeCluster()
+                            .nodes()
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .join()
+                            .size()
+                    < nodes.size()) {
+                BrokerGroup.requireInTime(start, "Kafka's nodes did not start; see " + home);
+                Server.pause(Duration.ofMillis(250));
+            }
+        }
+    }
+
+    @Override
+    public void restartCold() throws IOException {
+        nodes.get(0).destroy();
+        nodes.get(0).onExit().join();
+        TierLoad.evict(logs());
+        nodes.set(0, start(1));
+        awaitNodes();
     }
 
     @Override
@@ -76,18 +118,18 @@ final class KafkaSystem implements MessagingSystem {
 
     @Override
     public List<Long> serverPids() {
-        return List.of(process.pid());
+        return nodes.stream().map(Process::pid).toList();
+    }
+
+    Path logs() {
+        return home.resolve("logs");
     }
 
     @Override
-    public void createTopic(String topic) throws IOException {
-        createTopics(List.of(topic));
-    }
-
-    void createTopics(List<String> topics) throws IOException {
+    public void createTopics(List<String> topics) throws IOException {
         try (Admin admin = Admin.create(settings(Map.of()))) {
             admin.createTopics(topics.stream()
-                            .map(topic -> new NewTopic(topic, QUEUES, (short) 1))
+                            .map(topic -> new NewTopic(topic, QUEUES, (short) nodes.size()))
                             .toList())
                     .all()
                     .toCompletionStage()
@@ -99,19 +141,26 @@ final class KafkaSystem implements MessagingSystem {
     }
 
     @Override
-    public Sender sender(String topic) {
-        return sender(topic, Map.of());
+    public Sender sender(List<String> topics, List<String> keys) {
+        return sender(topics, keys, Map.of());
     }
 
     Sender sender(String topic, Map<String, Object> overrides) {
-        KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(settings(overrides), new ByteArraySerializer(), new ByteArraySerializer());
-        producer.partitionsFor(topic);
+        return sender(List.of(topic), List.of(), overrides);
+    }
+
+    private Sender sender(List<String> topics, List<String> keys, Map<String, Object> overrides) {
+        KafkaProducer<String, byte[]> producer =
+                new KafkaProducer<>(settings(overrides), new StringSerializer(), new ByteArraySerializer());
+        topics.forEach(producer::partitionsFor);
+        Rotation<String> nextTopic = new Rotation<>(topics);
+        Rotation<String> nextKey = new Rotation<>(keys);
         return new Sender() {
             @Override
             public void send(byte[] body, Consumer<@Nullable Throwable> callback) {
                 var unused = producer.send(
-                        new ProducerRecord<>(topic, body), (metadata, failure) -> callback.accept(failure));
+                        new ProducerRecord<>(nextTopic.next(), keys.isEmpty() ? null : nextKey.next(), body),
+                        (metadata, failure) -> callback.accept(failure));
             }
 
             @Override
@@ -151,7 +200,7 @@ final class KafkaSystem implements MessagingSystem {
 
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().join();
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
         Server.deleteTree(home);
     }
 }

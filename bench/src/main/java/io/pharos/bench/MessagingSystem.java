@@ -4,21 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Running servers and their own Java clients at default settings, for {@link ClientBenchmark}. */
-interface MessagingSystem extends AutoCloseable {
-    int QUEUES = 8;
-
-    /** Sends to one topic. */
-    interface Sender extends AutoCloseable {
-        /** The callback receives null on success. The body may be reused after the call. */
-        void send(byte[] body, Consumer<@Nullable Throwable> callback);
-
-        @Override
-        void close();
-    }
-
+/** A system that is also read from. */
+interface MessagingSystem extends ProduceTarget {
     /** The only member of a new group, reading one topic from its start. */
     interface Receiver extends AutoCloseable {
         /** Passes on the bodies of one poll, and returns their number. */
@@ -28,16 +16,16 @@ interface MessagingSystem extends AutoCloseable {
         void close();
     }
 
-    String name();
+    default void createTopic(String topic) throws IOException {
+        createTopics(List.of(topic));
+    }
 
-    List<Long> serverPids();
-
-    void createTopic(String topic) throws IOException;
-
-    Sender sender(String topic);
+    default Sender sender(String topic) {
+        return sender(List.of(topic), List.of());
+    }
 
     Receiver receiver(String topic);
 
-    @Override
-    void close() throws IOException;
+    /** Stops the broker, drops its files from the page cache, and starts it again. */
+    void restartCold() throws IOException;
 }

@@ -9,17 +9,20 @@ import io.pharos.client.producer.Producer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Pharos name server and broker as the launcher starts them. */
 final class PharosSystem implements MessagingSystem {
     private final Server nameServer;
     private final Server.Plan plan;
+    private final List<Server> slaves = new ArrayList<>();
     private Server broker;
     private final PharosClient client;
     private final Path launcher;
@@ -38,6 +41,28 @@ final class PharosSystem implements MessagingSystem {
         broker = Server.start(Server.Kind.PHAROS, start, plan, Server.Question.ANY);
         client = PharosClient.connect(address());
         client.queues("TBW102");
+    }
+
+    /** A master that waits for all of its slaves. */
+    static PharosSystem withCopies(Path launcher, int copies) throws IOException {
+        String count = Integer.toString(copies);
+        Map<String, String> group = Map.of("brokerName", "broker-a", "totalReplicas", count, "inSyncReplicas", count);
+        Map<String, String> master = new HashMap<>(group);
+        master.put("brokerRole", "SYNC_MASTER");
+        PharosSystem system = new PharosSystem(launcher, master);
+        for (int id = 1; id < copies; id++) {
+            Map<String, String> slave = new HashMap<>(group);
+            slave.putAll(Map.of("brokerRole", "SLAVE", "brokerId", Integer.toString(id)));
+            slave.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", system.address()));
+            system.slaves.add(Server.start(
+                    Server.Kind.PHAROS,
+                    new Server.Launcher(List.of(), Path.of(""), launcher),
+                    Server.Plan.fresh(Server.Role.BROKER, slave),
+                    Server.Question.ANY));
+        }
+        // The slaves register, and then connect to their master.
+        Server.pause(Duration.ofSeconds(5));
+        return system;
     }
 
     PharosClient client() {
@@ -71,23 +96,37 @@ final class PharosSystem implements MessagingSystem {
 
     @Override
     public List<Long> serverPids() {
-        return List.of(broker.pid(), nameServer.pid());
+        return Stream.concat(Stream.of(broker, nameServer), slaves.stream())
+                .map(Server::pid)
+                .toList();
     }
 
     @Override
-    public void createTopic(String topic) throws IOException {
-        Server.command(
-                launcher.toString(), "topic", "create", topic, "--queues", Integer.toString(QUEUES), "-n", address());
-        client.queues(topic);
+    public void createTopics(List<String> topics) {
+        TierLoad.createTopics(this, topics, QUEUES);
     }
 
     @Override
-    public Sender sender(String topic) {
+    public void restartCold() throws IOException {
+        ProcessHandle.of(broker.pid()).ifPresent(process -> {
+            process.destroy();
+            process.onExit().join();
+        });
+        TierLoad.evict(store());
+        restartBroker(Map.of());
+    }
+
+    @Override
+    public Sender sender(List<String> topics, List<String> keys) {
         Producer producer = client.producer().start();
+        Rotation<String> nextTopic = new Rotation<>(topics);
+        Rotation<String> nextKey = new Rotation<>(keys);
         return new Sender() {
             @Override
             public void send(byte[] body, Consumer<@Nullable Throwable> callback) {
-                CompletableFuture<SendReceipt> unused = producer.sendAsync(Message.of(topic, body))
+                Message message = Message.of(nextTopic.next(), body);
+                CompletableFuture<SendReceipt> unused = producer.sendAsync(
+                                keys.isEmpty() ? message : message.withOrderingKey(nextKey.next()))
                         .whenComplete((receipt, failure) -> callback.accept(failure));
             }
 
@@ -119,6 +158,9 @@ final class PharosSystem implements MessagingSystem {
     @Override
     public void close() throws IOException {
         client.close();
+        for (Server slave : slaves) {
+            slave.close();
+        }
         broker.close();
         nameServer.close();
     }

@@ -165,11 +165,11 @@ public final class TierBenchmark implements Callable<Integer> {
 
     /** Measures from the time at which each send was due. */
     private double sendP99Millis(PharosSystem pharos) {
-        TierLoad.createTopics(pharos, TierLoad.topics(1), MessagingSystem.QUEUES);
+        TierLoad.createTopics(pharos, TierLoad.topics(1), ProduceTarget.QUEUES);
         int rate = mibPerSecond * KIB;
         int warmUp = rate * seconds / 4;
         Histogram nanos = new ConcurrentHistogram(3);
-        try (MessagingSystem.Sender sender = pharos.sender(TierLoad.topics(1).get(0))) {
+        try (ProduceTarget.Sender sender = pharos.sender(TierLoad.topics(1).get(0))) {
             long start = System.nanoTime();
             TierLoad.produce(warmUp + rate * seconds, KIB, (number, body, callback) -> {
                 long due = start + TimeUnit.SECONDS.toNanos(number) / rate;
@@ -204,7 +204,7 @@ public final class TierBenchmark implements Callable<Integer> {
         List<String> names = TierLoad.topics(topics + 1);
         // Windows have half the local bytes, so the limit is lowered only after the upload.
         try (PharosSystem pharos = pharos(tier, "mappedFileSizeCommitLog", Integer.toString(SEGMENT_BYTES))) {
-            TierLoad.createTopics(pharos, names, MessagingSystem.QUEUES);
+            TierLoad.createTopics(pharos, names, ProduceTarget.QUEUES);
             TierLoad.interleave(names.subList(0, topics), messages, KIB, pharos::sender);
             // The last segment always stays, so another topic fills it.
             TierLoad.interleave(names.subList(topics, topics + 1), SEGMENT_BYTES / KIB, KIB, pharos::sender);
@@ -259,7 +259,7 @@ public final class TierBenchmark implements Callable<Integer> {
             }
         }
         try (PharosSystem pharos = pharos(tierIn(directory))) {
-            TierLoad.createTopics(pharos, names, MessagingSystem.QUEUES);
+            TierLoad.createTopics(pharos, names, ProduceTarget.QUEUES);
             TierLoad.interleave(names, messages, SMALL_BYTES, pharos::sender);
             print(
                     "bytes: per message, second tier",
@@ -271,7 +271,7 @@ public final class TierBenchmark implements Callable<Integer> {
 
     private void catalog(Path directory) throws IOException {
         try (PharosSystem pharos = pharos(tierIn(directory), "tieredWindowSeconds", "1")) {
-            TierLoad.createTopics(pharos, TierLoad.topics(1), MessagingSystem.QUEUES);
+            TierLoad.createTopics(pharos, TierLoad.topics(1), ProduceTarget.QUEUES);
             TierLoad.interleave(TierLoad.topics(1), 1, KIB, pharos::sender);
             TierLoad.awaitUploaded(pharos);
             Server.pause(SETTLE);

@@ -76,8 +76,8 @@ final class TierLoad {
 
     /** Sends to the topics in turn, each with a producer of its own. */
     static void interleave(
-            List<String> topics, int messages, int bodyBytes, Function<String, MessagingSystem.Sender> open) {
-        List<MessagingSystem.Sender> senders = topics.stream().map(open).toList();
+            List<String> topics, int messages, int bodyBytes, Function<String, ProduceTarget.Sender> open) {
+        List<ProduceTarget.Sender> senders = topics.stream().map(open).toList();
         try {
             produce(
                     messages,
@@ -85,7 +85,7 @@ final class TierLoad {
                     (number, body, callback) ->
                             senders.get(number % senders.size()).send(body, callback));
         } finally {
-            senders.forEach(MessagingSystem.Sender::close);
+            senders.forEach(ProduceTarget.Sender::close);
         }
     }
 

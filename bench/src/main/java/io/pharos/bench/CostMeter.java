@@ -1,0 +1,38 @@
+package io.pharos.bench;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Time and CPU since its creation. */
+final class CostMeter {
+    private final long clientPid = ProcessHandle.current().pid();
+    private final ProcessCost client = ProcessCost.of(clientPid);
+    private final Map<Long, ProcessCost> servers = new HashMap<>();
+    private final long startNanos;
+
+    CostMeter(ProduceTarget system) {
+        system.serverPids().forEach(pid -> servers.put(pid, ProcessCost.of(pid)));
+        startNanos = System.nanoTime();
+    }
+
+    Map<String, Double> stop(String work, int messages) {
+        double rate = messages * 1e9 / (System.nanoTime() - startNanos);
+        double clientMicros = ProcessCost.of(clientPid).since(client).workNanos() / 1e3 / messages;
+        double serverMicros = servers.entrySet().stream()
+                        .mapToLong(server -> ProcessCost.of(server.getKey())
+                                .since(server.getValue())
+                                .workNanos())
+                        .sum()
+                / 1e3
+                / messages;
+        return Map.of(
+                work + ": messages/s",
+                rate,
+                work + ": CPU of client, us",
+                clientMicros,
+                work + ": CPU of server, us",
+                serverMicros,
+                work + ": CPU of both, us",
+                clientMicros + serverMicros);
+    }
+}
