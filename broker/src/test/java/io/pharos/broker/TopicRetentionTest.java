@@ -101,6 +101,8 @@ class TopicRetentionTest {
         assertThat(PullMessage.Answer.from(moved.ext()).minOffset()).isEqualTo(1);
         assertThat(pop(broker, DAY_MILLIS, 32)).containsExactly("new");
         assertThat(min(broker, "Other")).isZero();
+        await().untilAsserted(() -> assertThat(GroupRig.page(broker, "/metrics"))
+                .containsPattern("pharos_topic_stored_bytes.*tier=\"local\",topic=\"Other\"} [1-9]"));
         QueryMessage byKey = new QueryMessage("T", "key", 32, 0, Long.MAX_VALUE, null, null, false);
         assertThat(BrokerRig.bodies(group.rig.ask(broker, byKey))).containsExactly("new");
 
