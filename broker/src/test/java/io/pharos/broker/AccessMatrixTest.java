@@ -249,7 +249,7 @@ class AccessMatrixTest {
         Request request = typed == null
                 ? new Raw(
                         spec,
-                        fields(group, topic, offset),
+                        fields(group, topic, offset, spec.name().matches("GET_LITE_TOPIC_INFO|RESET_LITE_OFFSET")),
                         spec.name().contains("PULL") ? Command.NO_BODY : ByteBuffer.wrap(new byte[256]))
                 : new Raw(spec, typed.toExt(), typed.body());
         assertThatCode(() -> spec.decode(Command.request(
@@ -259,7 +259,7 @@ class AccessMatrixTest {
         return request;
     }
 
-    private static ExtFields fields(String group, String topic, long offset) {
+    private static ExtFields fields(String group, String topic, long offset, boolean namesLiteTopic) {
         Map<String, String> fields = new HashMap<>();
         Map.of(
                         "topic parentTopic topics b statsKey originTopic", topic,
@@ -275,26 +275,49 @@ class AccessMatrixTest {
                         "subject", "User:vault")
                 .forEach((names, value) -> Stream.of(names.split(" ", -1)).forEach(name -> fields.put(name, value)));
         fields.putAll(Map.of(
-                "msgId", "7F00000100002A9F%016X".formatted(offset),
-                "endTimestamp", Long.toString(Long.MAX_VALUE),
-                "commitOrRollback", Integer.toString(SysFlag.COMMIT),
-                "sysFlag", Integer.toString(PullMessage.SUBSCRIPTION),
-                "subscription", "*",
-                "key", "key",
-                "id", "1",
-                "commit", "1",
-                "extraInfo", "0 1 1000 0 0 b 0 0",
-                "invisibleTime", "1000"));
+                "msgId",
+                "7F00000100002A9F%016X".formatted(offset),
+                "endTimestamp",
+                Long.toString(Long.MAX_VALUE),
+                "commitOrRollback",
+                Integer.toString(SysFlag.COMMIT),
+                "sysFlag",
+                Integer.toString(PullMessage.SUBSCRIPTION),
+                "subscription",
+                "*",
+                "key",
+                "key",
+                "id",
+                "1",
+                "commit",
+                "1",
+                "extraInfo",
+                "0 1 1000 0 0 b 0 0",
+                "invisibleTime",
+                "1000"));
+        fields.putAll(Map.of("optionType", "OFFSET", "optionValue", "0"));
+        if (namesLiteTopic) {
+            fields.put("liteTopic", "a");
+        }
         fields.putAll(Map.of(
-                "recallHandle", "x",
-                "statsName", "TOPIC_PUT_NUMS",
-                "action", "Sub",
-                "resource", "Topic:vault",
-                "readable", "false",
-                "c", "TBW102",
-                "defaultTopic", "TBW102",
-                "bornHost", "127.0.0.1:1",
-                "storeHost", "127.0.0.1:1"));
+                "recallHandle",
+                "x",
+                "statsName",
+                "TOPIC_PUT_NUMS",
+                "action",
+                "Sub",
+                "resource",
+                "Topic:vault",
+                "readable",
+                "false",
+                "c",
+                "TBW102",
+                "defaultTopic",
+                "TBW102",
+                "bornHost",
+                "127.0.0.1:1",
+                "storeHost",
+                "127.0.0.1:1"));
         ExtFields.Builder all = ExtFields.builder();
         fields.forEach(all::put);
         return all.build();

@@ -70,7 +70,7 @@ public final class QueueHandlers {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[" + Quoted.bounded(lite)
-                            + "] refused: there are no light topics here; leave it out to ask about topic["
+                            + "] refused: lite topics are not searched by time; leave it out to ask about topic["
                             + Quoted.bounded(request.topic()) + "]");
         }
         long offset = queues.offsetByTime(request.topic(), request.queueId(), request.timestamp(), request.lower());

@@ -21,8 +21,7 @@ public final class Unsupported {
             case 60, 61, 5001 ->
                 "this broker has no timer wheel: it keeps timed messages in files of its own, which its slaves derive from the commit log";
             case 200_056 -> "there is only one pop implementation here, so there is nothing to roll back";
-            case 200_072, 200_073, 200_074, 200_075, 200_076, 200_077, 200_078, 200_079 ->
-                "a broker does not serve this request for lite topics";
+            case 200_072 -> "a broker does not serve this request for lite topics";
             case 513 -> "there are no static topics here; give the topic queues on each broker, by updateTopic";
             default -> null;
         };

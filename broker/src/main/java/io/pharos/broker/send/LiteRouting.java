@@ -48,6 +48,13 @@ final class LiteRouting {
         return target.admit(message, name, topic);
     }
 
+    void checkRetry(String retryTopic) {
+        LiteAdmission target = admission;
+        if (target != null) {
+            target.checkRetry(retryTopic.substring(Names.RETRY.length()));
+        }
+    }
+
     static boolean isMarked(Message message) {
         return Origin.LITE.source(message.preparedOffset()) >= 0;
     }

@@ -189,6 +189,9 @@ public final class Sending {
                 properties.of(sent, added),
                 request.body());
         if (isBack) {
+            if (LiteRouting.mayApply(sent)) {
+                lite.checkRetry(request.topic());
+            }
             message = retrying.perhapsDead(message, request);
             message = RetryProperties.trimmed(message, message.topic().startsWith(Names.DEAD_LETTERS));
         } else if (PriorityRouting.mayApply(message)) {

@@ -76,7 +76,7 @@ class QueueHandlersTest {
         assertRefused(
                 broker.ask(new SearchOffsetByTimestamp("T", 0, 205, true, "light")),
                 29,
-                "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[light] refused: there are no light topics here; leave it out to"
+                "SEARCH_OFFSET_BY_TIMESTAMP: liteTopic[light] refused: lite topics are not searched by time; leave it out to"
                         + " ask about topic[T]");
     }
 

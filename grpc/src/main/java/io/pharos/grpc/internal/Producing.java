@@ -128,7 +128,8 @@ final class Producing {
     private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
         String topic = message.message().getTopic().getName();
         String key = message.orderingKey();
-        List<QueueData> writable = writable(route);
+        // A lite topic stays with a group that is electing its master, because it would lose its order elsewhere.
+        List<QueueData> writable = writable(route, message.type() == MessageType.LITE);
         if (own != null && key == null && !isBypassed(route, writable)) {
             return new MessageQueue(topic, brokers.ownName(), -1);
         }
@@ -152,12 +153,13 @@ final class Producing {
     }
 
     /** Sorted by broker name. */
-    private static List<QueueData> writable(Optional<TopicRoute> route) {
+    private static List<QueueData> writable(Optional<TopicRoute> route, boolean withMasterless) {
         return route.stream()
                 .flatMap(known -> known.queues().stream()
-                        .filter(queues -> (queues.permission() & Permission.WRITE) != 0
-                                && queues.writeQueues() > 0
-                                && Brokers.masterOf(known, queues.brokerName()).isPresent()))
+                        .filter(queues -> queues.writeQueues() > 0
+                                && (Brokers.masterOf(known, queues.brokerName()).isPresent()
+                                        ? (queues.permission() & Permission.WRITE) != 0
+                                        : withMasterless)))
                 .sorted(Comparator.comparing(QueueData::brokerName))
                 .toList();
     }
@@ -176,7 +178,7 @@ final class Producing {
         return store(message, target, caller).thenCompose(entry -> {
             List<QueueData> others = entry.getStatus().getCode() != Code.FORBIDDEN
                     ? List.of()
-                    : writable(route).stream()
+                    : writable(route, false).stream()
                             .filter(queues -> !queues.brokerName().equals(target.brokerName()))
                             .toList();
             if (others.isEmpty()) {

@@ -26,6 +26,7 @@ import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
+import com.google.common.hash.Hashing;
 import io.grpc.Channel;
 import io.pharos.base.Clock;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
@@ -34,10 +35,16 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.quota.Limit;
+import io.pharos.protocol.internal.quota.Quota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.internal.quota.SetQuota;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -149,6 +156,32 @@ class LiteApiTest {
         assertStatus(send(client, lite("a", "1")), Code.OK, "");
         assertThat(receive(client, receiveRequest(LONG, 0)).messages()).isEmpty();
         assertThat(receive(other, receiveRequest(LONG, 0)).bodies()).containsExactly("1");
+    }
+
+    @Test
+    void ourClientChoosesTheQueueThatTheApiChooses() {
+        Random random = new Random(1);
+        for (int i = 0; i < 10_000; i++) {
+            int hash = random.nextInt();
+            int queues = 1 + random.nextInt(200);
+            assertThat(LiteTopics.queueIndex(hash, queues)).isEqualTo(Hashing.consistentHash(hash, queues));
+        }
+    }
+
+    @Test
+    void theParentsQuotaSlowsItsLiteConsumers() {
+        assertStatus(sync(client, add("a", "b")), Code.OK, "");
+        IntStream.range(0, 32).forEach(i -> assertStatus(send(client, lite("a", "x".repeat(10_000))), Code.OK, ""));
+        assertStatus(send(client, lite("b", "x")), Code.OK, "");
+        assertThat(rig.remoting(new SetQuota(new Quota(
+                                new QuotaSubject(QuotaSubject.Kind.TOPIC, TOPIC.getName()),
+                                Map.of(Limit.BYTES_OUT, 100L))))
+                        .code())
+                .isZero();
+
+        assertThat(receive(client, receiveRequest(LONG, 0)).messages()).hasSize(32);
+
+        assertStatus(receive(client, receiveRequest(LONG, 0)).status(), Code.MESSAGE_NOT_FOUND, "quota");
     }
 
     @Test

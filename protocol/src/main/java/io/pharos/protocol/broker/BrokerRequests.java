@@ -23,7 +23,10 @@ import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.lite.LiteQuery;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
+import io.pharos.protocol.internal.lite.ResetLiteOffset;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.SetQuota;
@@ -147,6 +150,14 @@ public final class BrokerRequests {
             PopLiteMessage.AWAIT,
             ChangeLiteSubscriptions.SPEC,
             NotifyUnsubscribeLite.SPEC,
+            LiteQuery.BROKER,
+            LiteQuery.PARENT,
+            LiteQuery.NAME,
+            LiteQuery.CLIENT,
+            LiteQuery.GROUP,
+            LiteQuery.DISPATCH,
+            ListLiteTopics.SPEC,
+            ResetLiteOffset.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,
             UserRequest.DELETE,

@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,11 @@ public record PullMessage(
                     ResponseCode.SYSTEM_ERROR,
                     (lite ? LITE : SPEC).name() + " refused: it has a body of "
                             + command.body().remaining() + " bytes, and must have none");
+        }
+        if (!Objects.requireNonNullElse(fields.optionalText("liteTopic"), "").isEmpty()) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "a lite topic cannot be pulled; use a lite consumer, or pull its parent topic");
         }
         Long bytes = fields.optionalNumber("maxMsgBytes", Integer.MIN_VALUE, Integer.MAX_VALUE);
         int flag = (int) fields.number("sysFlag", Integer.MIN_VALUE, Integer.MAX_VALUE);

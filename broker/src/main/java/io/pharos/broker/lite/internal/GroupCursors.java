@@ -75,6 +75,11 @@ final class GroupCursors {
         set(id, -1, null);
     }
 
+    /** Whether a delivery may take memory for good, or beyond the one delivery that a group can always have. */
+    boolean needsMemoryFor(int id) {
+        return lease(id) == null && (leased > 0 || !cursors.hasPage(id));
+    }
+
     long cursorBytes() {
         return cursors.bytes();
     }

@@ -39,6 +39,7 @@ final class LiteDelivery {
         final List<Long> gone = new ArrayList<>();
         int examined;
         boolean stalled;
+        boolean unreadable;
         boolean leased;
 
         Progress(Offer offer) {
@@ -69,6 +70,10 @@ final class LiteDelivery {
     /** Whether a name could not be read or leased, so that it should not be tried again at once. */
     boolean hasStalled(int index) {
         return names.get(index).stalled;
+    }
+
+    boolean isUnreadable(int index) {
+        return names.get(index).unreadable;
     }
 
     private void read() {
@@ -156,6 +161,7 @@ final class LiteDelivery {
 
     private void stall(Progress name, Throwable cause) {
         name.stalled = true;
+        name.unreadable = true;
         failure = cause;
     }
 

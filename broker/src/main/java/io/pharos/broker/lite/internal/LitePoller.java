@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class LitePoller {
     private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** A name that cannot be read must not fail or delay every pop of its clients. */
+    private static final long READ_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
     /** Bounds how long the state is locked. */
     private static final int NAMES_PER_TURN = 4_096;
 
@@ -42,7 +45,9 @@ final class LitePoller {
     /** Names that a pop is reading or leasing. */
     private final Set<Integer> busy = new HashSet<>();
 
-    private final List<Integer> stalled = new ArrayList<>();
+    /** When to try a name again whose delivery has failed, in monotonic time. */
+    private final Map<Integer, Long> stalled = new HashMap<>();
+
     private long nextVisibleAt;
     private boolean scheduled;
     private boolean closed;
@@ -154,7 +159,7 @@ final class LitePoller {
 
     /** A name that is not available now is passed to {@link #changed} when it becomes so. */
     private boolean isAvailable(Parent parent, GroupCursors cursors, int id) {
-        if (!parent.names.has(id) || busy.contains(id)) {
+        if (!parent.names.has(id) || busy.contains(id) || stalled.containsKey(id)) {
             return false;
         }
         LiteLease lease = cursors.lease(id);
@@ -232,7 +237,7 @@ final class LitePoller {
         synchronized (context.state()) {
             Parent parent = context.state().view(topic);
             GroupCursors cursors = parent.view(group);
-            boolean mayGrow = cursors.leased() == 0 || context.memory().hasRoomFor(1);
+            boolean mayGrow = context.memory().hasRoomFor(1);
             int room = poll.request().maxMessages();
             for (int turn = 0; turn < NAMES_PER_TURN && room > 0 && !inbox.isEmpty(); turn++) {
                 int id = inbox.remove();
@@ -243,14 +248,10 @@ final class LitePoller {
                     inbox.add(id);
                     return true;
                 }
-                if (!mayGrow && cursors.lease(id) == null) {
+                if (!mayGrow && cursors.needsMemoryFor(id)) {
                     inbox.add(id);
                     if (offers.isEmpty()) {
-                        context.memory()
-                                .require(
-                                        1,
-                                        PopCodes.POLLING_FULL,
-                                        "no further messages are delivered until others are acknowledged");
+                        context.memory().require(1, PopCodes.POLLING_FULL, "the group gets no further messages");
                     }
                     break;
                 }
@@ -276,7 +277,7 @@ final class LitePoller {
             busy.add(id);
             return offer.candidates().size();
         } catch (IOException failure) {
-            stalled.add(id);
+            stalled.put(id, context.clock().monotonicNanos() + READ_RETRY_NANOS);
             if (offers.isEmpty()) {
                 throw LiteContext.unreadable(failure);
             }
@@ -292,7 +293,9 @@ final class LitePoller {
                     int id = offers.get(i).id();
                     busy.remove(id);
                     if (delivery.hasStalled(i)) {
-                        stalled.add(id);
+                        stalled.put(
+                                id,
+                                context.clock().monotonicNanos() + (delivery.isUnreadable(i) ? READ_RETRY_NANOS : 0));
                     } else {
                         changed(context.state().view(topic), id);
                     }
@@ -323,8 +326,10 @@ final class LitePoller {
                 nextVisibleAt = Long.MAX_VALUE;
                 parent.view(group).leases().keySet().forEach(id -> changed(parent, id));
             }
-            stalled.forEach(id -> changed(parent, id));
-            stalled.clear();
+            long nowNanos = context.clock().monotonicNanos();
+            List<Integer> retried = new ArrayList<>();
+            stalled.entrySet().removeIf(name -> nowNanos - name.getValue() >= 0 && retried.add(name.getKey()));
+            retried.forEach(id -> changed(parent, id));
         }
         serveDue();
         long nowNanos = context.clock().monotonicNanos();

@@ -19,6 +19,8 @@ public interface LiteRules {
     /** The groups that are bound to a parent, by name. */
     Map<String, LiteGroup> groupsOf(String topic);
 
+    boolean isLiteGroup(String group);
+
     @Nullable
     TopicConfig topic(String name);
 

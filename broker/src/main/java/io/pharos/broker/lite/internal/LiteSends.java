@@ -18,16 +18,22 @@ import java.util.concurrent.CompletableFuture;
 
 /** Checks and stores the messages of lite topics. Thread-safe. */
 public final class LiteSends implements LiteAdmission {
-    private static final int RESERVE_BYTES = 128;
+    /** New names leave this part of the heap in the budget, so that a group can still get cursors for all of them. */
+    private static final int RESERVED_PART = 25;
+
+    /** As every table, names can always use this part. */
+    private static final int GUARANTEED_PART = 64;
 
     private final LiteService service;
     private final LiteState state;
     private final StateLog log;
     private final MemoryAccount memory;
+    private final long heapBytes;
 
     public LiteSends(LiteService service, StateLog log, MemoryBudget budget) {
         this.service = service;
         this.log = log;
+        heapBytes = budget.heapBytes();
         state = service.context().state();
         memory = budget.open("lite_topics", MemoryBudget.Kind.STORED, 1)
                 .countBy(() -> state.totals().nameBytes());
@@ -55,8 +61,11 @@ public final class LiteSends implements LiteAdmission {
                     "the index of lite topics cannot be written: " + failure + "; check the broker's disk");
         }
         // The lock is taken only while the budget is used up.
-        if (!memory.hasRoomFor(RESERVE_BYTES) && !exists(topic.name(), name)) {
-            memory.require(RESERVE_BYTES, LiteTopics.TOO_MANY_NAMES, "lite topic[" + name + "] was not created");
+        long reserve = heapBytes / RESERVED_PART;
+        if (memory.usedBytes() > heapBytes / GUARANTEED_PART
+                && !memory.hasRoomFor(reserve)
+                && !exists(topic.name(), name)) {
+            memory.require(reserve, LiteTopics.TOO_MANY_NAMES, "lite topic[" + name + "] was not created");
         }
         log.requireLevel(service.component());
         return new Message(
@@ -70,6 +79,16 @@ public final class LiteSends implements LiteAdmission {
                 Origin.LITE.mark(0),
                 message.properties(),
                 message.body());
+    }
+
+    @Override
+    public void checkRetry(String group) {
+        if (service.context().rules().isLiteGroup(group)) {
+            throw new RequestFailed(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "group[" + group + "] consumes lite topics and reads no retry topic; send the message to"
+                            + " its lite topic again, or use 'pharos lite reset'");
+        }
     }
 
     private boolean exists(String topic, String name) {

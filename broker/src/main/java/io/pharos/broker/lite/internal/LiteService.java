@@ -33,9 +33,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class LiteService implements MasterService {
     private static final long MAX_POLL_MILLIS = Duration.ofMinutes(2).toMillis();
     private static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(30).toMillis();
+    private static final int MAX_QUERIES = 32;
     private static final int HEAP_PER_POLL = 8_192;
     private static final int RETAINED_PER_POLL = 2_000;
 
@@ -55,6 +58,7 @@ public final class LiteService implements MasterService {
     private final LiteSubscriptions subscriptions;
     private final LiteExpiry expiry;
     private final AtomicBoolean ticking = new AtomicBoolean();
+    private final AtomicInteger queries = new AtomicInteger();
     private volatile boolean master;
 
     /**
@@ -299,6 +303,18 @@ public final class LiteService implements MasterService {
                 .applied()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof StoreRefused refused ? StoreAnswers.of(refused) : failure));
+    }
+
+    /** Starts an operator's request on the loop. A master first waits until its state has all acknowledged sends. */
+    <T> CompletableFuture<T> query(Supplier<CompletableFuture<T>> task) {
+        if (queries.incrementAndGet() > MAX_QUERIES) {
+            queries.decrementAndGet();
+            throw new RequestFailed(
+                    ResponseCode.SYSTEM_BUSY, "too many queries of lite topics are in progress; try again later");
+        }
+        return (master ? caughtUp() : CompletableFuture.<Void>completedFuture(null))
+                .thenComposeAsync(current -> task.get(), context.loop())
+                .whenComplete((result, failure) -> queries.decrementAndGet());
     }
 
     /** Removes a group's cursors and subscriptions in a parent, or in all for null. */

@@ -10,8 +10,7 @@ final class PagedLongs {
     private int allocated;
 
     long get(int index) {
-        int page = index / PAGE;
-        return page < pages.length && pages[page] != null ? pages[page][index % PAGE] : 0;
+        return hasPage(index) ? pages[index / PAGE][index % PAGE] : 0;
     }
 
     void set(int index, long value) {
@@ -27,6 +26,11 @@ final class PagedLongs {
             allocated++;
         }
         pages[page][index % PAGE] = value;
+    }
+
+    /** Whether setting an index takes no further memory. */
+    boolean hasPage(int index) {
+        return index / PAGE < pages.length && pages[index / PAGE] != null;
     }
 
     PagedLongs copy() {

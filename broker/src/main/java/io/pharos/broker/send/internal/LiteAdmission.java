@@ -11,6 +11,9 @@ public interface LiteAdmission {
     /** Checks a message, and marks it so that every replica adds it to its lite topic. */
     Message admit(Message message, String name, TopicConfig topic);
 
+    /** Refuses a retry for a group that would never read it. */
+    void checkRetry(String group);
+
     /** Stores messages of one queue, of which some are marked. */
     CompletableFuture<Appended> append(List<Message> messages, boolean wait);
 }

@@ -3,7 +3,9 @@ package io.pharos.broker.takeover.internal;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.broker.TopicTable;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.json.Json;
+import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +45,16 @@ final class ApacheTables {
                 }
             });
         }
+    }
+
+    List<String> liteParents() throws IOException {
+        ByteBuffer topics = read("topics.json");
+        return new String(Json.bytes(topics), StandardCharsets.ISO_8859_1).contains(LiteTopics.TYPE)
+                ? TopicTable.decode(topics).topics().values().stream()
+                        .filter(LiteTopics::isParent)
+                        .map(TopicConfig::name)
+                        .toList()
+                : List.of();
     }
 
     private static List<String> mappedTopics(JsonParser json) throws IOException {

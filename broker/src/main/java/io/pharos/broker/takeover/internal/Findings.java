@@ -17,6 +17,7 @@ final class Findings {
         BATCH_TOPIC("batch queue topics", "consume and delete them"),
         COMPACTED_TOPIC("compacted topics", "copy and delete them"),
         STATIC_TOPIC("static topics", "consume and delete them"),
+        LITE_TOPIC("lite topics and light queues, by parent", "consume their messages and delete the parents"),
         POP("unacknowledged pop messages", "let their consumers acknowledge them"),
         UNCHECKED("parts that could not be checked", "make sure that nothing is pending there");
 

@@ -5,6 +5,8 @@ import io.pharos.store.internal.OfflineStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,9 @@ public final class TakeoverCheck {
         try {
             ApacheTables tables = new ApacheTables(root.resolve("config"));
             tables.findUnsupportedTopics(findings);
-            new PendingMessages(new OfflineStore(root, commitLog), tables, findings).count();
+            OfflineStore store = new OfflineStore(root, commitLog);
+            findLiteTopics(store, tables, findings);
+            new PendingMessages(store, tables, findings).count();
         } catch (IOException | RequestFailed unreadable) {
             findings.add(Findings.Kind.UNCHECKED, String.valueOf(unreadable.getMessage()));
         }
@@ -38,6 +42,19 @@ public final class TakeoverCheck {
         }
         found.forEach(finding -> LOG.warn(
                 "store holds data that only Apache RocketMQ delivers, until fileReservedTime deletes it: {}", finding));
+    }
+
+    /** Apache RocketMQ may keep their queues in RocksDB, so any parent with messages counts until Pharos has run here. */
+    private static void findLiteTopics(OfflineStore store, ApacheTables tables, Findings findings) throws IOException {
+        Set<String> parents = new TreeSet<>();
+        for (String queue : store.topics("%LMQ%")) {
+            String[] parts = queue.split("\\$", -1);
+            parents.add(parts.length == 3 ? parts[1] : "%LMQ%");
+        }
+        if (!hasPharosFiles(store.root())) {
+            tables.liteParents().stream().filter(store.topics("")::contains).forEach(parents::add);
+        }
+        parents.forEach(parent -> findings.add(Findings.Kind.LITE_TOPIC, parent));
     }
 
     /** Only Pharos writes generations of files. */

@@ -136,7 +136,7 @@ public record LiteSubscription(
                                 named(Start.Type.class, type), Json.parse(WHAT, fields.getOrDefault("value", "0"))));
     }
 
-    private static <E extends Enum<E>> E named(Class<E> type, String name) {
+    static <E extends Enum<E>> E named(Class<E> type, String name) {
         return Stream.of(type.getEnumConstants())
                 .filter(constant -> constant.name().equals(name))
                 .findFirst()

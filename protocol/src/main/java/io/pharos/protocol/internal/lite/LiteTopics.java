@@ -31,6 +31,7 @@ public final class LiteTopics {
     /** Response code: the client or the broker has no capacity for another subscription. */
     public static final int TOO_MANY_SUBSCRIPTIONS = 2_018;
 
+    private static final long JUMP_MULTIPLIER = 2_862_933_555_777_941_757L;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1," + MAX_NAME_CHARS + "}");
 
     private LiteTopics() {}
@@ -65,6 +66,21 @@ public final class LiteTopics {
     public static int expirationMinutes(TopicConfig topic) {
         String minutes = topic.attributes().getOrDefault(EXPIRATION_ATTRIBUTE, "-1");
         return minutes.matches("[1-9]\\d{0,8}") ? Integer.parseInt(minutes) : -1;
+    }
+
+    /**
+     * Which of a parent's writable queues has a name, by the name's {@code hashCode}. It is the jump hash of Lamping and Veach,
+     * in the form that Apache RocketMQ's proxy uses.
+     */
+    public static int queueIndex(int nameHash, int queues) {
+        long state = nameHash;
+        int index = 0;
+        for (int next = 0; next >= 0 && next < queues; ) {
+            index = next;
+            state = JUMP_MULTIPLIER * state + 1;
+            next = (int) ((index + 1) / (((int) (state >>> 33) + 1) / 0x1.0p31));
+        }
+        return index;
     }
 
     /** The name of Apache RocketMQ's queue for a lite topic. */

@@ -1,6 +1,8 @@
 package io.pharos.broker.lite.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.client;
+import static io.pharos.broker.request.internal.RequestDescriptor.operator;
+import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
@@ -10,34 +12,47 @@ import io.pharos.broker.config.internal.LiteKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
+import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
+import io.pharos.broker.lite.internal.LiteAdmin;
 import io.pharos.broker.lite.internal.LiteHandlers;
+import io.pharos.broker.lite.internal.LiteQueries;
 import io.pharos.broker.lite.internal.LiteRules;
 import io.pharos.broker.lite.internal.LiteSends;
 import io.pharos.broker.lite.internal.LiteService;
+import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.metrics.internal.TopicMetrics;
 import io.pharos.broker.pop.internal.feature.PopFeature;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.send.internal.feature.SendFeature;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopLiteMessage;
+import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
+import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.lite.LiteQuery;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
+import io.pharos.protocol.internal.lite.ResetLiteOffset;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
+import io.pharos.remoting.Exchange;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.store.StoreRefused;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +61,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lite topics: their sends, pops, subscriptions and expiry. */
 public final class LiteFeature implements Feature, LiteRules {
+    private static final int MAX_REPORTED_PARENTS = 20;
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
 
@@ -63,6 +80,7 @@ public final class LiteFeature implements Feature, LiteRules {
     private final TopicMetrics meters;
     private final LiteService service;
     private final LiteHandlers handlers;
+    private final LiteAdmin admin;
     private final List<Scheduler.Cancellation> periodic = new CopyOnWriteArrayList<>();
 
     /** Reads of the index may wait for the disk, so they do not share the thread of other pops. */
@@ -105,6 +123,7 @@ public final class LiteFeature implements Feature, LiteRules {
                                         "Messages of lite topics that were deleted before their delivery.")),
                         new LogLimiter(context.clock(), "lite topics", Duration.ofSeconds(10), 100),
                         storage.state().snapshots()::touch));
+        admin = new LiteAdmin(service);
         handlers = new LiteHandlers(service, peers.statistics, context.guard());
         peers.send.admitLiteBy(new LiteSends(service, storage.state(), context.memory()));
         pops.serveLiteBy(handlers, service::forget);
@@ -120,26 +139,111 @@ public final class LiteFeature implements Feature, LiteRules {
                 client(ChangeLiteSubscriptions.SPEC, Action.SUB)
                         .on(LiteFeature::resources)
                         .relayed()));
-        broker.metrics(metrics -> {
-            meters.register(metrics);
-            metrics.gauge("pharos_lite_topics", "Lite topics.", service::names);
-            metrics.gauge("pharos_lite_subscriptions", "Pairs of client and lite topic.", service::subscriptionCount);
-            metrics.gauge(
-                    "pharos_lite_unacknowledged_messages",
-                    "Messages of lite topics without an ack.",
-                    service::unacknowledged);
-        });
-        broker.onStart(() -> {
-            Scheduler.Cancellation ticking = context.timer().every(TICK, service::tick);
-            Scheduler.Cancellation maintaining = context.timer().every(MAINTENANCE_PERIOD, service::maintain);
-            periodic.addAll(List.of(ticking, maintaining));
-        });
+        enterQueries(broker);
+        broker.stage(
+                Stage.ROLE,
+                request -> request.spec().equals(InvokeBrokerToResetOffset.SPEC) ? this::refuseReset : null);
+        topics.checkChangesBy(this::requireLevel);
+        broker.metrics(this::show);
+        broker.onStart(() -> periodic.addAll(List.of(
+                context.timer().every(TICK, service::tick),
+                context.timer().every(MAINTENANCE_PERIOD, this::maintain))));
         broker.onStop(StopStage.RELEASE, report -> service.releasePolls().join());
         broker.onStop(StopStage.QUIESCE, report -> {
             periodic.forEach(Scheduler.Cancellation::cancel);
+            reportUnconsumed(report);
             loop.close();
         });
         broker.onStop(StopStage.PERSIST, report -> service.close());
+    }
+
+    /** Removes what has expired, and refreshes the lag metrics. */
+    public void maintain() {
+        service.maintain();
+        admin.measure();
+    }
+
+    private void enterQueries(Contributions broker) {
+        admin.enter(broker.requests(
+                query(ListLiteTopics.SPEC).onTopic(ListLiteTopics::topic),
+                operator(ResetLiteOffset.SPEC, Action.UPDATE)
+                        .on(ResetLiteOffset::group, ResetLiteOffset::topic)
+                        .topicsNeed(Action.SUB)));
+        new LiteQueries(service, topics, groups, context.guard())
+                .enter(broker.requests(
+                        client(LiteQuery.BROKER, Action.LIST)
+                                .onAll(Resource.Kind.GROUP, Resource.Kind.TOPIC)
+                                .onAnyReplica(),
+                        query(LiteQuery.PARENT).onTopic(LiteQuery::topic),
+                        query(LiteQuery.NAME).onTopic(LiteQuery::topic),
+                        query(LiteQuery.CLIENT).on(LiteQuery::group, LiteQuery::topic),
+                        query(LiteQuery.GROUP).onGroup(LiteQuery::group),
+                        query(LiteQuery.DISPATCH).onGroup(LiteQuery::group)));
+    }
+
+    /** The offsets of the parent's queues mean nothing to a lite group. */
+    private CompletionStage<Reply> refuseReset(
+            Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+        if (request instanceof InvokeBrokerToResetOffset reset && isLiteGroup(reset.group())) {
+            throw new RequestFailed(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group[" + reset.group() + "] has an offset for each lite topic; use 'pharos lite reset'");
+        }
+        return handler.get();
+    }
+
+    @Override
+    public boolean isLiteGroup(String group) {
+        return LiteGroup.of(groups.find(group)) != null;
+    }
+
+    /** An older replica would store the messages outside their lite topics once it is the master. */
+    private void requireLevel(List<Topics.Change> changes) {
+        if (changes.stream().map(Topics.Change::after).anyMatch(topic -> topic != null && LiteTopics.isParent(topic))) {
+            try {
+                storage.state().requireLevel(service.component());
+            } catch (StoreRefused refused) {
+                throw new RequestFailed(
+                        ResponseCode.SYSTEM_ERROR, "message.type=LITE not set: " + refused.getMessage());
+            }
+        }
+    }
+
+    private void show(BrokerMetrics metrics) {
+        meters.register(metrics);
+        metrics.gauge("pharos_lite_topics", "Lite topics.", service::names);
+        metrics.gauge("pharos_lite_subscriptions", "Pairs of client and lite topic.", service::subscriptionCount);
+        metrics.gauge(
+                "pharos_lite_unacknowledged_messages",
+                "Messages of lite topics without an ack.",
+                service::unacknowledged);
+        metrics.gauges(
+                "pharos_lite_lag_messages",
+                "Unconsumed messages of the lite topics that a group reads.",
+                List.of("topic", "consumer_group"),
+                all -> admin.measured()
+                        .forEach((topic, totals) -> totals.groups()
+                                .forEach(group -> all.call((double) group.lag(), topic, group.group()))));
+    }
+
+    private void reportUnconsumed(StopReport report) {
+        if (!storage.role().isMaster()) {
+            return;
+        }
+        if (topics.all().values().stream().anyMatch(LiteTopics::isParent)) {
+            storage.catchUp();
+        }
+        List<String> parents = admin.totals().join().entrySet().stream()
+                .filter(parent -> parent.getValue().unread() > 0
+                        || parent.getValue().groups().stream().anyMatch(group -> group.lag() > 0))
+                .map(Map.Entry::getKey)
+                .limit(MAX_REPORTED_PARENTS)
+                .toList();
+        if (!parents.isEmpty()) {
+            report.problem("unconsumed messages of the lite topics in " + parents
+                    + " wait for its next start; Apache RocketMQ would"
+                    + " not deliver them to lite consumers, so run 'pharos drain' before you hand it this store");
+        }
     }
 
     private static RequestDescriptor<PopLiteMessage> describe(RequestSpec<PopLiteMessage> spec) {
@@ -154,10 +258,6 @@ public final class LiteFeature implements Feature, LiteRules {
                 .flatMap(change -> Stream.of(Resource.group(change.group()), Resource.topic(change.topic())))
                 .distinct()
                 .toList();
-    }
-
-    public LiteService service() {
-        return service;
     }
 
     @Override

@@ -1,0 +1,79 @@
+package io.pharos.broker.lite.internal;
+
+import io.pharos.protocol.internal.lite.ListLiteTopics;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Adds up the lite topics of one parent. Runs on the loop. */
+final class LiteCensus {
+    private final Parent parent;
+
+    private final Set<String> wildcards;
+    private final ListLiteTopics request;
+    private final Largest<ListLiteTopics.Name> listed;
+    private final Map<String, long[]> lags = new TreeMap<>();
+    private long unread;
+
+    private LiteCensus(LiteContext context, ListLiteTopics request) {
+        this.request = request;
+        parent = context.state().view(request.topic());
+
+        wildcards = LiteExpiry.wildcardsOf(context, request.topic());
+        context.rules().groupsOf(request.topic()).keySet().forEach(group -> lags.put(group, new long[1]));
+        listed = new Largest<>(
+                request.limit(),
+                Comparator.comparingLong(ListLiteTopics.Name::unconsumed)
+                        .thenComparing(ListLiteTopics.Name::name, Comparator.reverseOrder()));
+    }
+
+    /** Thread-safe. */
+    static CompletableFuture<ListLiteTopics.Listing> take(LiteContext context, ListLiteTopics request) {
+        LiteCensus census = new LiteCensus(context, request);
+        return NameScan.run(context, census.parent, census::add)
+                .thenApplyAsync(
+                        done -> {
+                            synchronized (context.state()) {
+                                return census.result();
+                            }
+                        },
+                        context.loop());
+    }
+
+    private void add(int id) {
+        long end = parent.names.end(id);
+        long slowest = -1;
+        for (Map.Entry<String, long[]> total : lags.entrySet()) {
+            GroupCursors group = parent.groups.get(total.getKey());
+            if (wildcards.contains(total.getKey()) || (group != null && parent.reads(group, id))) {
+                long lag = group == null ? end : group.lag(id, end);
+                total.getValue()[0] += lag;
+                slowest = Math.max(slowest, lag);
+            }
+        }
+        unread += slowest < 0 ? end : 0;
+        String name = request.limit() == 0 ? null : parent.names.name(id);
+        if (name != null && name.startsWith(request.prefix())) {
+            int subscribers = 0;
+            for (GroupCursors group : parent.groups.values()) {
+                subscribers += group.subscribers.clientsOf(name).size();
+            }
+            listed.add(new ListLiteTopics.Name(
+                    name, end, slowest < 0 ? end : slowest, subscribers, parent.names.lastMillis(id)));
+        }
+    }
+
+    private ListLiteTopics.Listing result() {
+        List<ListLiteTopics.Group> totals = new ArrayList<>();
+        lags.forEach((name, lag) -> {
+            GroupCursors group = parent.view(name);
+            totals.add(new ListLiteTopics.Group(
+                    name, lag[0], group.leased(), group.subscribers.clients().size(), group.subscribers.size()));
+        });
+        return new ListLiteTopics.Listing(parent.names.size(), unread, totals, listed.toList());
+    }
+}
