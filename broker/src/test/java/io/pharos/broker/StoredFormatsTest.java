@@ -121,6 +121,26 @@ class StoredFormatsTest {
         }
     }
 
+    /**
+     * A single broker has the lite topics a, b and c. Its client has acknowledged a0, and holds b0 for an hour. The snapshot
+     * ends there. In the log after it, the client has acknowledged a1, suspended a2, and subscribed to c.
+     */
+    @Test
+    void liteTopicsKeepTheirMessagesCursorsLeasesAndSubscriptions(@TempDir Path directory) throws Exception {
+        unzip("/formats/lite-killed.zip", directory);
+        Duration toWritten = Duration.ofMillis(Long.parseLong(Files.readString(directory.resolve("written-millis")))
+                - Clock.system().wallMillis());
+        try (GroupRig started = new GroupRig(directory, false)) {
+            started.setClockAhead(toWritten.plusSeconds(1));
+            Broker broker = started.start(0, SETTINGS);
+            LiteRig lite = new LiteRig(started.rig);
+
+            assertThat(lite.consume(broker)).containsExactlyInAnyOrder("a2", "c0");
+            started.setClockAhead(toWritten.plusHours(2));
+            await().untilAsserted(() -> assertThat(lite.consume(broker)).containsExactly("b0!", "b1"));
+        }
+    }
+
     private static EndTransaction lateCommit(String id, long queueOffset, long physicalOffset) {
         return new EndTransaction(
                 DeferredRig.TOPIC, DeferredRig.GROUP, queueOffset, physicalOffset, SysFlag.COMMIT, false, id);
