@@ -136,6 +136,17 @@ declare namespace Api {
     type Drain = { running: boolean; status: DrainStatus | null; problem: string | null };
     type DrainPlan = { problems: string[]; warnings: string[] };
 
+    type LiteGroup = { group: string; lag: number; unacknowledged: number; clients: number; subscriptions: number };
+    type LiteName = {
+        name: string;
+        broker: string;
+        messages: number;
+        unconsumed: number;
+        subscribers: number;
+        lastStoreTime: string;
+    };
+    type LiteTopics = Report<{ lite: { total: number; unread: number; groups: LiteGroup[]; names: LiteName[] } }>;
+
     type Quota = { kind: string; name: string; limits: Record<string, number | undefined>; brokers: string[] };
     type Quotas = Report<{ quotas: Quota[]; total: number }>;
 

@@ -30,6 +30,7 @@ import io.pharos.app.internal.restart.NameServerCommands;
 import io.pharos.app.internal.restart.OkToStopCommand;
 import io.pharos.app.internal.restart.RestartCommand;
 import io.pharos.app.internal.storage.StorageCommand;
+import io.pharos.app.internal.topic.LiteCommand;
 import io.pharos.app.internal.topic.TopicCommand;
 import io.pharos.base.Clock;
 import io.pharos.base.internal.NearestName;
@@ -143,6 +144,7 @@ public final class Main {
         commands.put("topic", TopicCommand::new);
         commands.put("group", GroupCommand::new);
         commands.put("message", MessageCommand::new);
+        commands.put("lite", LiteCommand::new);
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
         commands.put("quota", QuotaCommand::new);

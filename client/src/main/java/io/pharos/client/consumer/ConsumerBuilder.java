@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -185,19 +186,39 @@ public final class ConsumerBuilder {
 
     /** Starts a consumer that receives and acknowledges single messages. Its group's settings decide about retries. */
     public PopConsumer startPopping() {
-        return pop(ConsumerSettings.Mode.POLL);
+        return pop(ConsumerSettings.Mode.POLL, null);
     }
 
     /** As {@link #startPopping}, but a queue delivers nothing while the group holds a message of it. */
     public PopConsumer startPoppingInOrder() {
-        return pop(ConsumerSettings.Mode.ORDERED);
+        return pop(ConsumerSettings.Mode.ORDERED, null);
+    }
+
+    /**
+     * Starts a consumer of the lite topics of a parent topic. The group's attribute {@code lite.bind.topic} must name that
+     * parent. The consumer receives nothing until it subscribes to names, unless the group has {@code lite.sub.wildcard}.
+     */
+    public LiteConsumer startLite(String parentTopic) {
+        Arguments.require(subscriptions.isEmpty(), "a lite consumer has only its parent topic; remove subscribe");
+        Arguments.require(start == null, "a lite consumer starts where each subscription says; remove startFrom");
+        subscribe(parentTopic);
+        String topic = subscriptions.firstKey();
+        String clientId = "pharos-" + UUID.randomUUID();
+        LiteConsumer consumer;
+        try {
+            consumer = new LiteConsumer(context, pop(ConsumerSettings.Mode.POLL, clientId), group, topic, clientId);
+        } finally {
+            subscriptions.clear();
+        }
+        consumer.start(allowMissingTopics);
+        return consumer;
     }
 
     private void requireNoListenerTimeout() {
         Arguments.require(listenerTimeout == null, "this consumer has no listener; remove listenerTimeout");
     }
 
-    private PopConsumer pop(ConsumerSettings.Mode mode) {
+    private PopConsumer pop(ConsumerSettings.Mode mode, @Nullable String liteClientId) {
         requireNoListenerTimeout();
         context.children().checkOpen();
         Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
@@ -206,14 +227,16 @@ public final class ConsumerBuilder {
         Arguments.require(
                 start == null || start == StartPosition.EARLIEST || start == StartPosition.LATEST,
                 "a pop consumer cannot start at a time; reset the group's offsets instead");
-        PopConsumer consumer = new PopConsumer(context, settings(mode), observer);
+        PopConsumer consumer = new PopConsumer(context, settings(mode), observer, liteClientId);
         try {
             consumer.start(allowMissingTopics);
         } catch (RuntimeException failure) {
             consumer.close();
             throw failure;
         }
-        context.children().addConsumer(consumer, consumer::close);
+        if (liteClientId == null) {
+            context.children().addConsumer(consumer, consumer::close);
+        }
         return consumer;
     }
 

@@ -15,8 +15,10 @@ import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopCodes;
+import io.pharos.protocol.broker.PopLiteMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
+import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
@@ -38,6 +40,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives single messages from any queue, so a group can have more consumers than queues and needs no rebalancing. A
@@ -53,6 +56,7 @@ public final class PopConsumer implements AutoCloseable {
     private final Observer observer;
     private final ConsumerSettings settings;
     private final Rpc rpc;
+    private final @Nullable String liteClientId;
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
     private final AtomicInteger rotation = new AtomicInteger();
@@ -66,7 +70,9 @@ public final class PopConsumer implements AutoCloseable {
     private volatile CompletableFuture<Void> routeChanged = new CompletableFuture<>();
     private volatile boolean closed;
 
-    PopConsumer(ClientContext context, ConsumerSettings settings, Observer observer) {
+    /** {@code liteClientId} is null unless it works for a {@link LiteConsumer}. */
+    PopConsumer(ClientContext context, ConsumerSettings settings, Observer observer, @Nullable String liteClientId) {
+        this.liteClientId = liteClientId;
         this.observer = observer;
         this.context = context;
         this.settings = settings;
@@ -163,10 +169,15 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Sets when a message is delivered again, counted from now: later to keep working on it, or sooner to retry it. */
     public void changeInvisibleTime(PoppedMessage message, Duration invisibleTime) {
+        changeInvisibleTime(message, invisibleTime, false);
+    }
+
+    /** {@code suspend} keeps the next delivery from counting as a retry. */
+    void changeInvisibleTime(PoppedMessage message, Duration invisibleTime, boolean suspend) {
         long millis = invisibleTime.isZero()
                 ? 0
                 : Arguments.duration("invisibleTime", invisibleTime).toMillis();
-        Command response = Futures.join(call(message, new ChangeInvisibleTime(deliveryOf(message), millis, false)));
+        Command response = Futures.join(call(message, new ChangeInvisibleTime(deliveryOf(message), millis, suspend)));
         message.renew(ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt()));
     }
 
@@ -198,19 +209,21 @@ public final class PopConsumer implements AutoCloseable {
         Subscription subscription =
                 Objects.requireNonNull(settings.subscriptions().get(source.topic()));
         String address = masterOf(source.topic(), source.brokerName());
-        PopMessage request = new PopMessage(
-                settings.group(),
-                source.topic(),
-                -1,
-                maxMessages,
-                invisibleMillis,
-                0,
-                0,
-                settings.start() == StartPosition.EARLIEST,
-                subscription.expressionType(),
-                subscription.expression(),
-                settings.mode() == ConsumerSettings.Mode.ORDERED,
-                null);
+        Request request = liteClientId != null
+                ? litePop(liteClientId, source, maxMessages, invisibleMillis)
+                : new PopMessage(
+                        settings.group(),
+                        source.topic(),
+                        -1,
+                        maxMessages,
+                        invisibleMillis,
+                        0,
+                        0,
+                        settings.start() == StartPosition.EARLIEST,
+                        subscription.expressionType(),
+                        subscription.expression(),
+                        settings.mode() == ConsumerSettings.Mode.ORDERED,
+                        null);
         Command response = Futures.join(rpc.call(address, request, context.requestTimeout()));
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
@@ -224,7 +237,11 @@ public final class PopConsumer implements AutoCloseable {
             PoppedMessage popped = new PoppedMessage(
                     new PulledMessage(record, topic, queue, 0),
                     source.topic(),
-                    answer.receipt(record, source.brokerName()));
+                    liteClientId == null
+                            ? answer.receipt(record, source.brokerName())
+                            : PopLiteMessage.Answer.from(response.ext())
+                                    .ack(settings.group(), record, source.brokerName())
+                                    .receipt());
             if (PullResult.matches(record, subscription.tags())) {
                 messages.add(popped);
             } else {
@@ -237,6 +254,36 @@ public final class PopConsumer implements AutoCloseable {
         return messages;
     }
 
+    private PopLiteMessage litePop(String clientId, MessageQueue source, int maxMessages, long invisibleMillis) {
+        return new PopLiteMessage(
+                clientId,
+                settings.group(),
+                source.topic(),
+                maxMessages,
+                maxMessages,
+                invisibleMillis,
+                0,
+                context.clock().wallMillis(),
+                null,
+                false);
+    }
+
+    /** Sends a request to the master of each broker. */
+    List<CompletableFuture<Command>> callAll(Request request) {
+        List<CompletableFuture<Command>> responses = new ArrayList<>();
+        for (MessageQueue source : sources()) {
+            String address = routes.getOrDefault(source.topic(), Route.MISSING).master(source.brokerName());
+            if (address != null) {
+                responses.add(rpc.callChecked(address, request, context.requestTimeout()));
+            }
+        }
+        if (responses.isEmpty()) {
+            throw new UnavailableException(
+                    "no broker of " + settings.topics() + " has a master; try again later", null);
+        }
+        return responses;
+    }
+
     private CompletableFuture<?> notification(MessageQueue source) {
         String address = masterOf(source.topic(), source.brokerName());
         notifications.values().removeIf(CompletableFuture::isDone);
@@ -244,17 +291,20 @@ public final class PopConsumer implements AutoCloseable {
                 source,
                 same -> rpc.callChecked(
                                 address,
-                                new PopNotification(
-                                        settings.group(),
-                                        source.topic(),
-                                        -1,
-                                        MAX_POLL_MILLIS,
-                                        context.clock().wallMillis(),
-                                        settings.mode() == ConsumerSettings.Mode.ORDERED,
-                                        null),
+                                liteClientId != null
+                                        ? litePop(liteClientId, source, 1, 0).waiting(MAX_POLL_MILLIS, true)
+                                        : new PopNotification(
+                                                settings.group(),
+                                                source.topic(),
+                                                -1,
+                                                MAX_POLL_MILLIS,
+                                                context.clock().wallMillis(),
+                                                settings.mode() == ConsumerSettings.Mode.ORDERED,
+                                                null),
                                 context.requestTimeout().plusMillis(MAX_POLL_MILLIS))
-                        .handle((response, failure) ->
-                                failure == null && "true".equals(response.ext().get("hasMsg")))
+                        .handle((response, failure) -> failure == null
+                                && (liteClientId != null
+                                        || "true".equals(response.ext().get("hasMsg"))))
                         .thenCompose(found -> found ? CompletableFuture.completedFuture(null) : pause()));
     }
 
@@ -272,7 +322,16 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     private AckMessage deliveryOf(PoppedMessage message) {
-        return AckMessage.of(settings.group(), message.wireTopic(), message.receipt());
+        PopReceipt receipt = message.receipt();
+        return liteClientId == null
+                ? AckMessage.of(settings.group(), message.wireTopic(), receipt)
+                : new AckMessage(
+                        settings.group(),
+                        message.wireTopic(),
+                        0,
+                        receipt.offset(),
+                        receipt,
+                        message.message().liteTopic().orElseThrow());
     }
 
     private CompletableFuture<Command> call(PoppedMessage message, Request request) {
@@ -294,7 +353,7 @@ public final class PopConsumer implements AutoCloseable {
         return address;
     }
 
-    private void checkOpen() {
+    void checkOpen() {
         if (closed) {
             throw new IllegalStateException("the consumer is closed; create a new one");
         }

@@ -2,6 +2,7 @@ package io.pharos.client.internal;
 
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.route.Names;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -23,6 +24,13 @@ public final class Arguments {
         if (problem != null) {
             throw new InvalidArgumentException(problem);
         }
+        return name;
+    }
+
+    /** Returns a valid name of a lite topic. */
+    public static String liteTopic(String name) {
+        String problem = LiteTopics.nameProblem(name);
+        require(problem == null, String.valueOf(problem));
         return name;
     }
 

@@ -6,6 +6,7 @@ import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
@@ -131,6 +132,14 @@ public final class Message {
         return withProperty(Priorities.PROPERTY, Integer.toString(priority));
     }
 
+    /**
+     * Adds it to a lite topic of a topic with {@code message.type=LITE}. The name has 1 to 64 letters, digits, {@code -} and
+     * {@code _}. Messages of one producer and name keep the order of the send calls.
+     */
+    public Message withLiteTopic(String name) {
+        return withProperty(LiteTopics.PROPERTY, Arguments.liteTopic(name));
+    }
+
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
@@ -189,6 +198,10 @@ public final class Message {
     public OptionalInt priority() {
         int priority = Priorities.parse(properties.get(Priorities.PROPERTY));
         return priority == Priorities.NONE ? OptionalInt.empty() : OptionalInt.of(priority);
+    }
+
+    public Optional<String> liteTopic() {
+        return Optional.ofNullable(properties.get(LiteTopics.PROPERTY));
     }
 
     public int delayLevel() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.error.CorruptMessageException;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * A message delivered to a consumer. Immutable. Applications may implement it in their tests.
@@ -75,6 +77,18 @@ public interface ReceivedMessage {
     default OptionalInt priority() {
         int priority = Priorities.parse(property(Priorities.PROPERTY).orElse(null));
         return priority == Priorities.NONE ? OptionalInt.empty() : OptionalInt.of(priority);
+    }
+
+    /** The lite topic that it was sent to. */
+    default Optional<String> liteTopic() {
+        return property(LiteTopics.PROPERTY);
+    }
+
+    /** Its offset in its lite topic, if a {@code LiteConsumer} has received it. */
+    default OptionalLong liteOffset() {
+        return property(LiteTopics.OFFSET).filter(offset -> offset.matches("[0-9]{1,18}")).stream()
+                .mapToLong(Long::parseLong)
+                .findFirst();
     }
 
     /** How often consuming it has failed before. */

@@ -1,5 +1,6 @@
 package io.pharos.client.message;
 
+import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.Set;
 
 /** Property names that brokers and clients interpret, and that applications therefore cannot set. */
@@ -35,7 +36,13 @@ final class SystemProperties {
 
     /** Brokers add these to timed and transactional messages. */
     static final Set<String> ADDED = Set.of(
-            "TIMER_OUT_MS", "TIMER_ENQUEUE_MS", "TIMER_DEQUEUE_MS", "__transactionId__", "TRANSACTION_CHECK_TIMES");
+            "TIMER_OUT_MS",
+            "TIMER_ENQUEUE_MS",
+            "TIMER_DEQUEUE_MS",
+            "__transactionId__",
+            "TRANSACTION_CHECK_TIMES",
+            LiteTopics.PROPERTY,
+            LiteTopics.OFFSET);
 
     private SystemProperties() {}
 }

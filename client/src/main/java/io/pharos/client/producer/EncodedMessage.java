@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param body compressed as {@code sysFlag} says
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
  * @param prioritized whether the broker chooses its queue, which it does not do in a batch
- * @param orderingHash the hash of the ordering key; null for an unordered message
+ * @param lite whether it belongs to a lite topic
+ * @param orderingHash the hash of the ordering key or the lite topic; null for an unordered message
  * @param idempotencyHash the hash of the idempotency key; null without one
  */
 record EncodedMessage(
@@ -22,6 +23,7 @@ record EncodedMessage(
         long bornMillis,
         boolean delayed,
         boolean prioritized,
+        boolean lite,
         @Nullable Integer orderingHash,
         @Nullable Integer idempotencyHash) {
     private static final int ENTRY_HEADER_BYTES = 22;

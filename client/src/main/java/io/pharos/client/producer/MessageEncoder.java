@@ -46,6 +46,15 @@ final class MessageEncoder {
             throw new InvalidArgumentException("brokers ignore the priority of an ordered, delayed or transactional"
                     + " message; leave out one of the two");
         }
+        boolean lite = message.liteTopic().isPresent();
+        if (lite
+                && (half
+                        || prioritized
+                        || isDelayed(message)
+                        || message.orderingKey().isPresent())) {
+            throw new InvalidArgumentException(
+                    "a message of a lite topic cannot have an ordering key, a priority, a delay or a transaction; leave out one of the two");
+        }
         int sysFlag = 0;
         if (compressionFlag != 0 && body.remaining() >= settings.compressFromBytes()) {
             byte[] compressed = BodyCodec.compress(compressionFlag, message.body());
@@ -64,7 +73,11 @@ final class MessageEncoder {
                 now,
                 half || isDelayed(message),
                 prioritized,
-                message.orderingKey().map(String::hashCode).orElse(null),
+                lite,
+                message.orderingKey()
+                        .or(message::liteTopic)
+                        .map(String::hashCode)
+                        .orElse(null),
                 message.idempotencyKey().map(String::hashCode).orElse(null));
     }
 

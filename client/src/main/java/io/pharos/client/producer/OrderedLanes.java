@@ -2,6 +2,7 @@ package io.pharos.client.producer;
 
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,8 +36,9 @@ final class OrderedLanes {
             unmapped.add(send);
         } else {
             int hash = Objects.requireNonNull(send.message.orderingHash());
-            MessageQueue queue =
-                    send.uncertainAt == null ? layout.get(Math.abs(hash % layout.size())) : send.uncertainAt;
+            int index =
+                    send.message.lite() ? LiteTopics.queueIndex(hash, layout.size()) : Math.abs(hash % layout.size());
+            MessageQueue queue = send.uncertainAt == null ? layout.get(index) : send.uncertainAt;
             lanes.computeIfAbsent(queue, absent -> new Lane()).add(send);
         }
     }

@@ -15,6 +15,7 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.TestPorts;
 import java.io.File;
 import java.nio.file.Files;
@@ -291,6 +292,22 @@ class BrowserTest {
         assertThat(page.locator("html")).hasCSS("color-scheme", "dark");
         button("退出登录").click();
         assertThat(field("密码")).isVisible();
+    }
+
+    @Test
+    void sendsToALiteTopicAndListsIt() {
+        broker.putTopic(new TopicConfig("chats", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of("message.type", "LITE")));
+        Locator dialog = page.locator("dialog");
+
+        open("/topics/chats");
+        button("Send message").click();
+        dialog.getByLabel("Body").fill("hello");
+        dialog.getByLabel("Lite topic").fill("alice");
+        dialog.locator("button[type=submit]").click();
+        assertThat(dialog).hasCount(0);
+        page.locator("a", new Page.LocatorOptions().setHasText("Lite topics")).click();
+
+        assertThat(page.locator("tbody")).containsText("alice");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 final class ConsumerBacklog {
     private final BrokerClient broker;
     private final DrainOptions options;
+    private final LiteBacklog lite;
 
     /** An offline group may have offsets only on other brokers. An unreachable one keeps its last entry. */
     private final Map<String, Set<GroupTopic>> subscriptionsByPeer = new HashMap<>();
@@ -39,6 +41,7 @@ final class ConsumerBacklog {
     ConsumerBacklog(BrokerClient broker, DrainOptions options) {
         this.broker = broker;
         this.options = options;
+        lite = new LiteBacklog(broker, options);
     }
 
     /**
@@ -67,9 +70,15 @@ final class ConsumerBacklog {
             if (topic.startsWith(Names.RETRY) && groups.groups().contains(topic.substring(Names.RETRY.length()))) {
                 consumers.add(topic.substring(Names.RETRY.length()));
             }
+            TopicConfig config = snapshot.topics().get(topic);
+            boolean hasLiteGroups = config != null
+                    && LiteTopics.isParent(config)
+                    && snapshot.runtime().supportsDrain()
+                    && !options.ignoredTopics().contains(topic)
+                    && lite.find(topic, consumers, blockers, warnings);
             if (options.ignoredTopics().contains(topic)) {
                 warnings.add("ignored: topic " + topic);
-            } else if (!consumers.isEmpty()) {
+            } else if (hasLiteGroups || !consumers.isEmpty()) {
                 for (String group : consumers) {
                     groupLag(snapshot, new GroupTopic(group, topic), ranges)
                             .ifPresent(

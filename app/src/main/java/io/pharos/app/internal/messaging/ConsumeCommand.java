@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.LiteConsumer;
 import io.pharos.client.consumer.PollConsumer;
+import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.CorruptMessageException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.ReceivedMessage;
+import io.pharos.protocol.broker.PopMessage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -30,6 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "consume", description = "Prints the messages of a topic, one per line.")
 public final class ConsumeCommand extends MessagingCommand {
     private static final int MAX_POLL = 500;
+    private static final Duration INVISIBLE_TIME = Duration.ofSeconds(30);
 
     @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
     private String topic = "";
@@ -59,6 +64,12 @@ public final class ConsumeCommand extends MessagingCommand {
             description =
                     "Only messages whose properties match, such as 'price > 10'. A group skips the others for good.")
     private @Nullable String sql;
+
+    @Option(
+            names = "--lite",
+            paramLabel = "NAME",
+            description = "Receives this lite topic in the group, and acknowledges it. Repeatable.")
+    private List<String> lite = new ArrayList<>();
 
     @Option(names = "--count", paramLabel = "N", description = "Exits after N messages. Default: runs until Ctrl-C.")
     private long count = Long.MAX_VALUE;
@@ -94,6 +105,9 @@ public final class ConsumeCommand extends MessagingCommand {
         if (sql != null && !tags.equals("*")) {
             throw usage("--tag and --sql exclude each other; add TAGS = '...' to the filter");
         }
+        if (!lite.isEmpty()) {
+            return receiveLite(client);
+        }
         ConsumerBuilder builder = consumer(client, group);
         PollConsumer consumer = (sql == null ? builder.subscribe(topic, tags) : builder.subscribeWhere(topic, sql))
                 .startFrom(from)
@@ -125,6 +139,31 @@ public final class ConsumeCommand extends MessagingCommand {
             remaining -= messages.size();
         }
         consumer.commit();
+        return corrupt ? FAILED : DONE;
+    }
+
+    private int receiveLite(PharosClient client) {
+        if (group == null || sql != null || !tags.equals("*") || from != StartPosition.EARLIEST) {
+            throw usage(
+                    "--lite needs --group, and excludes --tag, --sql and --from; 'pharos lite reset' moves the group");
+        }
+        LiteConsumer consumer = client.consumer(group).startLite(topic);
+        lite.forEach(consumer::subscribe);
+        for (long remaining = count; remaining > 0; ) {
+            List<PoppedMessage> messages = consumer.receive(
+                    (int) Math.min(remaining, PopMessage.MAX_MESSAGES),
+                    INVISIBLE_TIME,
+                    idle == null ? Duration.ofSeconds(1) : idle);
+            messages.forEach(popped -> print(popped.message()));
+            if (commandLine().getOut().checkError()) {
+                return fail("standard output is closed; the last messages were not acknowledged");
+            }
+            if (messages.isEmpty() && idle != null) {
+                break;
+            }
+            messages.forEach(consumer::ack);
+            remaining -= messages.size();
+        }
         return corrupt ? FAILED : DONE;
     }
 

@@ -54,6 +54,9 @@ public final class ProduceCommand extends MessagingCommand {
             description = "On a priority topic, a higher one is delivered first.")
     private @Nullable Integer priority;
 
+    @Option(names = "--lite", paramLabel = "NAME", description = "Sends to this lite topic of the topic.")
+    private @Nullable String lite;
+
     @Option(names = "--unordered", description = "Spreads lines over all queues. Default: one queue, in order.")
     private boolean unordered;
 
@@ -169,10 +172,13 @@ public final class ProduceCommand extends MessagingCommand {
         for (Map.Entry<String, String> property : properties.entrySet()) {
             message = message.withProperty(property.getKey(), property.getValue());
         }
+        if (lite != null) {
+            message = message.withLiteTopic(lite);
+        }
         if (priority != null) {
             return message.withPriority(priority);
         }
-        return unordered || (body != null && key == null)
+        return unordered || lite != null || (body != null && key == null)
                 ? message
                 : message.withOrderingKey(key == null ? runKey : key);
     }

@@ -36,6 +36,7 @@ public final class ClusterApi implements AutoCloseable {
         new UserApi(reader, writer).register(routes);
         new QuotaApi(reader, writer).register(routes);
         new StorageApi(reader).register(routes);
+        new LiteApi(reader).register(routes);
         new ReplicationApi(reader).register(routes);
     }
 

@@ -115,7 +115,8 @@ final class MessageApi {
     }
 
     private List<Outcome> send(Input input) {
-        String topic = input.allow("body", "tag", "keys", "priority").path("topic");
+        String topic =
+                input.allow("body", "tag", "keys", "priority", "liteTopic").path("topic");
         new TopicAdmin(reader).requireExists(topic);
         String tag = input.text("tag");
         String[] keys = input.list("keys").toArray(String[]::new);
@@ -123,7 +124,9 @@ final class MessageApi {
         Message tagged = tag == null ? plain : build("tag", () -> plain.withTag(tag));
         Message keyed = keys.length == 0 ? tagged : build("keys", () -> tagged.withKeys(keys));
         Integer priority = input.integer("priority", 0, Integer.MAX_VALUE);
-        Message message = priority == null ? keyed : keyed.withPriority(priority);
+        Message ranked = priority == null ? keyed : keyed.withPriority(priority);
+        String lite = input.text("liteTopic");
+        Message message = lite == null ? ranked : build("liteTopic", () -> ranked.withLiteTopic(lite));
         SendReceipt receipt = TestSender.send(config, message);
         return List.of(new Outcome(receipt.queue().brokerName(), true, receipt.messageId()));
     }

@@ -148,5 +148,6 @@ export function SendMessage({ topic, onClose }) {
             field({ name: "keys", label: t("Keys"), hint: t("Optional. Separated by commas.") }),
         ),
         field({ name: "priority", label: t("Priority"), hint: t("Optional. Only for priority topics.") }),
+        field({ name: "liteTopic", label: t("Lite topic"), hint: t("Optional. Only for topics of the type LITE.") }),
     );
 }

@@ -9,6 +9,7 @@ import { action, deleteAction } from "../ui/dialog.js";
 import { badge, card, chips, meter, page, permissionBadge, stats, tabs } from "../ui/parts.js";
 import { loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
+import { LiteTopics } from "./lite-topics.js";
 import { Route } from "./route.js";
 import { EditTopic, SendMessage } from "./topic-dialogs.js";
 
@@ -95,11 +96,17 @@ export function Topic({ name, tab }) {
         }),
         sendAction(name),
     ];
+    /** @type {(topic: Api.Topic) => [string, string, boolean][]} */
+    const liteTab = ({ brokers }) =>
+        brokers.some(({ attributes }) => attributes["message.type"] === "LITE")
+            ? [[`${base}/lite`, t("Lite topics"), tab === "lite"]]
+            : [];
     /** @param {Api.Topic} topic */
     const content = (topic) => [
         summary(topic),
         tabs([
-            [base, t("Queues"), tab !== "messages" && tab !== "route"],
+            [base, t("Queues"), tab !== "messages" && tab !== "route" && tab !== "lite"],
+            ...liteTab(topic),
             [`${base}/messages`, t("Messages"), tab === "messages"],
             [`${base}/route`, t("Route"), tab === "route"],
         ]),
@@ -107,7 +114,9 @@ export function Topic({ name, tab }) {
             ? h(MessageBrowser, { topic: name })
             : tab === "route"
               ? h(Route, { topic: name })
-              : queues(topic.brokers),
+              : tab === "lite"
+                ? h(LiteTopics, { topic: name })
+                : queues(topic.brokers),
     ];
     // The name servers can tell why a topic is missing.
     const missing = resource.error && !resource.data && h(Route, { topic: name, quiet: true });

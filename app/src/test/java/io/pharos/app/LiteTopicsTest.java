@@ -1,0 +1,129 @@
+package io.pharos.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.LiteConsumer;
+import io.pharos.client.consumer.PoppedMessage;
+import io.pharos.client.error.InvalidArgumentException;
+import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.client.message.SendReceipt;
+import io.pharos.client.producer.Producer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the manual's page on lite topics, with two brokers. */
+@Timeout(180)
+class LiteTopicsTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private TestCluster cluster;
+    private PharosClient client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 1);
+        cluster.startBroker("broker-a");
+        cluster.startBroker("broker-b");
+        client = PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void theCommandsOfTheManualWorkAndADrainSeesTheBacklog() throws IOException {
+        List<String> printed = Files.readAllLines(Path.of("../docs/lite-topics.md")).stream()
+                .filter(line -> line.startsWith("$ pharos "))
+                .map(line -> cluster.ok(line.substring("$ pharos ".length())))
+                .toList();
+
+        assertThat(printed.get(4)).isEqualToIgnoringNewLines("hello");
+        assertThat(printed.get(5))
+                .containsPattern("gateways +0 ")
+                .containsPattern("(?s)bob +broker-. +1 +1 .*alice +broker-. +1 +0 ");
+        assertThat(cluster.ok("lite list chats --prefix al"))
+                .containsPattern("gateways +1 ")
+                .doesNotContain("bob");
+        assertThat(cluster.fails("lite reset chats carol -g gateways --to 0 --yes"))
+                .contains("pharos lite list chats");
+        assertThat(drainStatus())
+                .contains("1 unconsumed in lite topics", "1 messages in lite topics that no group reads");
+        assertThat(cluster.ok("consume chats -g gateways --lite alice --lite bob --count 2"))
+                .contains("hello", "welcome");
+        assertThat(drainStatus()).doesNotContain("chats");
+    }
+
+    private String drainStatus() {
+        return Stream.of("broker-a", "broker-b")
+                .map(broker -> cluster.run("drain status " + broker).out())
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void aBurstKeepsTheOrderOfEachNameAndIsDeduplicated() {
+        cluster.ok("topic create chats --queues 2 --dedup 10m --attribute message.type=LITE");
+        assertThatThrownBy(() -> client.consumer("unbound").startLite("chats"))
+                .hasMessageContaining("lite.bind.topic=chats");
+        cluster.ok("group create gateways --attribute lite.bind.topic=chats");
+        LiteConsumer consumer = client.consumer("gateways").startLite("chats");
+        IntStream.range(0, 10).forEach(name -> consumer.subscribe("n" + name));
+        Producer producer = client.producer().sendTimeout(LONG).start();
+        List<CompletableFuture<SendReceipt>> receipts = IntStream.range(0, 600)
+                .map(number -> number % 300)
+                .mapToObj(number -> producer.sendAsync(Message.of("chats", "" + number / 10)
+                        .withLiteTopic("n" + number % 10)
+                        .withIdempotencyKey("key" + number)))
+                .toList();
+        assertThat(receipts.stream()
+                        .map(receipt -> receipt.join().queue().brokerName())
+                        .distinct())
+                .hasSize(2);
+
+        PoppedMessage suspended = consumer.receive(1, LONG, LONG).get(0);
+        consumer.suspend(suspended, Duration.ZERO);
+        Map<String, Long> next = new HashMap<>();
+        for (int received = 0; received < 300; ) {
+            for (PoppedMessage popped : consumer.receive(32, LONG, LONG)) {
+                ReceivedMessage message = popped.message();
+                long offset = next.merge(message.liteTopic().orElseThrow(), 1L, Long::sum) - 1;
+                assertThat(message.text()).isEqualTo("" + offset);
+                assertThat(message.liteOffset()).hasValue(offset);
+                assertThat(message.retries()).isZero();
+                assertThat(message.properties()).containsOnlyKeys("IDEMPOTENCY_KEY");
+                consumer.ack(popped);
+                received++;
+            }
+        }
+
+        assertThat(consumer.receive(32, LONG, Duration.ZERO)).isEmpty();
+        consumer.unsubscribe("n1");
+        consumer.subscribe("n1", 29);
+        assertThat(consumer.receive(32, LONG, LONG))
+                .extracting(popped -> popped.message().text())
+                .containsExactly("29");
+        consumer.close();
+        assertThat(cluster.ok("lite list chats")).containsPattern("gateways +1 +1 +0 +0");
+        assertThatThrownBy(() -> Message.of("chats", "x").withLiteTopic("a b"))
+                .isInstanceOf(InvalidArgumentException.class);
+    }
+}
