@@ -106,7 +106,7 @@ final class LiteOrders {
             received.add(describe(message));
             try {
                 consumer.ack(message);
-            } catch (ClientException unacknowledged) {
+            } catch (ClientException | RuntimeException unacknowledged) {
                 // The message returns, and so do the later ones of its name.
                 break;
             }

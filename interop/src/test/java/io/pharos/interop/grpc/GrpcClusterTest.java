@@ -11,6 +11,8 @@ import io.pharos.client.producer.Producer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.GrpcClient;
+import io.pharos.interop.peer.LiteClient;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.testkit.TestPorts;
@@ -19,8 +21,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The released gRPC clients, Apache RocketMQ's pop consumer and its proxy against two brokers. */
 class GrpcClusterTest extends GrpcClientCases {
@@ -59,6 +65,54 @@ class GrpcClusterTest extends GrpcClientCases {
 
         awaitNoLag(group, topic);
         assertThat(seen.get()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void mqadminShowsLiteTopics() {
+        String topic = liteParent("LiteShown");
+        String group = liteGroup("lite-shown", topic, "Shared");
+        LiteClient lite = client("java").lite();
+        lite.simple("shown", group, topic);
+        lite.subscribe("shown", "alice");
+        IntStream.range(0, 37).forEach(number -> lite.send(topic, "alice", "x"));
+        MqAdmin admin = lab.mqAdmin();
+        Function<String, String> run =
+                line -> admin.run(cluster.nameServer(), line.split(" ", -1)).out();
+
+        String name = run.apply("getLiteTopicInfo -p LiteShown -l alice -s");
+        assertThat(name).containsPattern("0 +37 ").contains(group);
+        assertThat(run.apply("getBrokerLiteInfo -c lab -d")).contains(topic, group);
+        assertThat(run.apply("getParentTopicInfo -p LiteShown")).containsPattern("a +-1 ");
+        assertThat(run.apply("getLiteGroupInfo -p LiteShown -g lite-shown")).contains("alice", "37");
+        assertThat(run.apply("getLiteGroupInfo -p LiteShown -g lite-shown -l alice"))
+                .containsPattern("37 +0 ");
+        String client = Pattern.compile("[\\w.-]+@\\d+@\\d+@\\w+")
+                .matcher(name)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        assertThat(run.apply("getLiteClientInfo -p LiteShown -g lite-shown -s -c " + client))
+                .contains("alice");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void apacheRocketMqsProxyServesLiteConsumers() throws Exception {
+        String topic = liteParent("LiteProxied");
+        String group = liteGroup("lite-proxied", topic, "Shared");
+        LiteClient lite = peers.java(peers.proxy(cluster.nameServer())).lite();
+        eventually().ignoreExceptions().untilAsserted(() -> lite.send(topic, "warm-up", "x"));
+        lite.push("proxied", group, topic);
+        lite.subscribe("proxied", "a");
+
+        for (String body : List.of("1", "2", "3")) {
+            lite.send(topic, "a", body);
+            eventually().until(() -> lite.pushed("proxied").contains("a|" + body + "|1"));
+        }
+
+        assertThat(lite.pushed("proxied")).hasSize(3);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.producer.Producer;
+import io.pharos.interop.peer.GrpcClient;
 import io.pharos.protocol.broker.GroupConfig;
 import java.time.Duration;
 import java.util.Map;
@@ -13,6 +14,9 @@ final class Clients implements AutoCloseable {
     final Cluster cluster;
     final PharosClient client;
     final Producer producer;
+
+    /** Set by {@link GrpcLoad}, which starts it. */
+    GrpcClient grpc;
 
     Clients(Cluster cluster) {
         this.cluster = cluster;

@@ -16,6 +16,7 @@ final class GrpcLoad extends SteppedLoad {
         clients.create(TOPIC);
         // A producer whose first settings response comes too late never recovers, so each attempt starts a new one.
         grpc = Inspector.eventually("a gRPC send").until(() -> connect(clients.cluster), connected -> true);
+        clients.grpc = grpc;
         deliveries.expect("first");
         Inspector.eventually("the push consumer").untilAsserted(() -> grpc.push(TOPIC, TOPIC));
         Inspector.eventually("a gRPC delivery").untilAsserted(this::assertDelivered);

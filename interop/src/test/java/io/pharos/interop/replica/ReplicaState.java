@@ -31,6 +31,7 @@ enum ReplicaState {
     DELAYS,
     TIMERS,
     TRANSACTIONS,
+    LITE_TOPICS,
     POP;
 
     private Map<?, ?> read(BrokerClient broker, Path store) throws IOException {
@@ -44,6 +45,7 @@ enum ReplicaState {
             case SETTINGS -> settings(broker);
             case QUEUES ->
                 broker.topics().values().stream().collect(Collectors.toMap(TopicConfig::name, broker::ranges));
+            case LITE_TOPICS -> LiteLoad.read(broker);
             case DELAYS -> Map.of("level 1", broker.runtime().delayOffset(1));
             case TIMERS ->
                 timers(broker).stream()

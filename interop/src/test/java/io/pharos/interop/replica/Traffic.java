@@ -21,6 +21,7 @@ final class Traffic implements AutoCloseable {
             ExactlyOnceLoad::new,
             PopLoad::new,
             GrpcLoad::new,
+            LiteLoad::new,
             OffsetLoad::new,
             MetadataLoad::new,
             QuotaLoad::new,
