@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +29,8 @@ public final class PopBenchmark implements Callable<Integer> {
     enum Work {
         POP,
         GRPC,
+        LITE,
+        LITE_NAMES,
         UNACKNOWLEDGED,
         START
     }
@@ -50,6 +53,12 @@ public final class PopBenchmark implements Callable<Integer> {
     @Option(names = "--unacknowledged", description = "messages that one group holds")
     private int unacknowledged = 1_000_000;
 
+    @Option(names = "--active-names", description = "lite topics that gRPC clients use")
+    private int activeNames = 10_000;
+
+    @Option(names = "--names", description = "lite topics of the large broker")
+    private int names = 1_000_000;
+
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
@@ -70,6 +79,15 @@ public final class PopBenchmark implements Callable<Integer> {
         for (Server.Kind kind : servers) {
             if (works.contains(Work.POP) || works.contains(Work.GRPC)) {
                 compare(kind);
+            }
+            if (works.contains(Work.LITE)) {
+                compareLite(kind);
+            }
+        }
+        for (int count : works.contains(Work.LITE_NAMES) ? List.of(activeNames, names) : List.<Integer>of()) {
+            try (Broker broker = Broker.start(Server.Kind.PHAROS, launcher(List.of()), false);
+                    PopWorkloads workloads = new PopWorkloads(broker)) {
+                record(Server.Kind.PHAROS, workloads.lite().manyNames(count, warmUp, seconds));
             }
         }
         if (works.contains(Work.UNACKNOWLEDGED)) {
@@ -99,7 +117,7 @@ public final class PopBenchmark implements Callable<Integer> {
             // First, because Apache RocketMQ works on the acknowledgements of the other workload for a minute.
             if (works.contains(Work.GRPC)) {
                 workloads.createTopic(GrpcWorkload.TOPIC);
-                record(kind, grpc(broker, nameServer, grpcPort));
+                record(kind, grpc(broker, nameServer, grpcPort, 0));
             }
             if (works.contains(Work.POP)) {
                 record(kind, workloads.popAndAck(warmUp, seconds));
@@ -107,9 +125,23 @@ public final class PopBenchmark implements Callable<Integer> {
         }
     }
 
-    private Map<String, Double> grpc(Broker broker, Server nameServer, int port) throws IOException {
+    private void compareLite(Server.Kind kind) throws IOException {
+        int grpcPort = Server.freePort();
+        Map<String, String> settings =
+                new HashMap<>(kind == Server.Kind.ORIGINAL ? LiteWorkloads.APACHE_SETTINGS : Map.of());
+        try (Server nameServer = Server.start(kind, launcher(List.of("-Xmx256m")))) {
+            settings.putAll(Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "grpcServerPort", "" + grpcPort));
+            try (Broker broker = Broker.start(kind, launcher(JVM_OPTIONS), false, settings);
+                    PopWorkloads workloads = new PopWorkloads(broker)) {
+                workloads.lite().create(false);
+                record(kind, grpc(broker, nameServer, grpcPort, activeNames));
+            }
+        }
+    }
+
+    private Map<String, Double> grpc(Broker broker, Server nameServer, int port, int liteTopics) throws IOException {
         if (broker.kind() == Server.Kind.PHAROS) {
-            return new GrpcWorkload(port, List.of(broker.server().pid())).run(rate, 3 * warmUp, seconds);
+            return new GrpcWorkload(port, List.of(broker.server().pid()), liteTopics).run(rate, 3 * warmUp, seconds);
         }
         Path home = Files.createTempDirectory("bench-");
         Path config = Files.writeString(
@@ -125,7 +157,8 @@ public final class PopBenchmark implements Callable<Integer> {
         command.addAll(List.of("org.apache.rocketmq.proxy.ProxyStartup", "-pm", "cluster", "-pc", config.toString()));
         Process proxy = startUntil("startup successfully", command, home);
         try {
-            return new GrpcWorkload(port, List.of(broker.server().pid(), proxy.pid())).run(rate, 3 * warmUp, seconds);
+            return new GrpcWorkload(port, List.of(broker.server().pid(), proxy.pid()), liteTopics)
+                    .run(rate, 3 * warmUp, seconds);
         } finally {
             proxy.destroyForcibly().onExit().join();
             Server.deleteTree(home);

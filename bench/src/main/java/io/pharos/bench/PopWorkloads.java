@@ -52,6 +52,10 @@ final class PopWorkloads implements AutoCloseable {
         checked(new CreateTopic(config, "TBW102", null)).join();
     }
 
+    LiteWorkloads lite() {
+        return new LiteWorkloads(broker, this::checked);
+    }
+
     /** One group after another works through the same backlog, with one request for each acknowledgement. */
     Map<String, Double> popAndAck(int warmUpSeconds, int seconds) {
         fill(BACKLOG, 1_024);
