@@ -1,8 +1,11 @@
 package io.pharos.protocol.message;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ public final class Host {
     public static final int V6_BYTES = 20;
 
     private static final int V4_PARTS = 4;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
 
@@ -78,6 +82,17 @@ public final class Host {
     /** The bytes as stored; a copy. */
     public byte[] toBytes() {
         return bytes.clone();
+    }
+
+    /** Puts {@link #toBytes()} into a big-endian buffer, and returns the index after them. */
+    public int writeTo(ByteBuffer target, int at) {
+        if (bytes.length == V4_BYTES) {
+            // A bulk copy of eight bytes costs several times as much.
+            target.putLong(at, (long) LONGS.get(bytes, 0));
+        } else {
+            target.put(at, bytes);
+        }
+        return at + bytes.length;
     }
 
     /** 0 to 65535. */

@@ -93,9 +93,9 @@ public final class RecordEncoder {
         target.putInt(at + RecordFormat.SYS_FLAG_AT, sysFlag);
         target.putLong(at + RecordFormat.BORN_TIME_AT, message.bornMillis());
         int index = at + RecordFormat.BORN_HOST_AT;
-        index = put(target, index, message.bornHost());
+        index = message.bornHost().writeTo(target, index);
         target.putLong(index, storeMillis);
-        index = put(target, index + Long.BYTES, storeHost);
+        index = storeHost.writeTo(target, index + Long.BYTES);
         target.putInt(index, message.reconsumeTimes());
         target.putLong(index + Integer.BYTES, message.preparedOffset());
         index += Integer.BYTES + Long.BYTES;
@@ -116,11 +116,5 @@ public final class RecordEncoder {
         index += topic.length;
         target.putShort(index, (short) properties.length);
         target.put(index + Short.BYTES, properties);
-    }
-
-    private static int put(ByteBuffer target, int at, Host host) {
-        byte[] bytes = host.toBytes();
-        target.put(at, bytes);
-        return at + bytes.length;
     }
 }
