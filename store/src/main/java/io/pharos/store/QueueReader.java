@@ -195,6 +195,7 @@ final class QueueReader {
         int allowed = Math.min(most, limits.memoryMessages());
         int bytes = Math.min(mostBytes, limits.memoryBytes());
         RecordFilter byRecord = filter instanceof RecordFilter records ? records : null;
+        RangeLoader loader = new RangeLoader(entries, filter);
         boolean first = true;
         int i = 0;
         for (; i < entries.count() && !entries.isLost(i, log.end()); i++) {
@@ -212,7 +213,7 @@ final class QueueReader {
             if ((!first && full) || (i > 0 && byRecord != null && byRecord.isOutOfTime())) {
                 break;
             }
-            if (add(found, queue.name(), entries, i, byRecord)) {
+            if (add(found, queue.name(), entries, i, byRecord, loader)) {
                 first = false;
             }
         }
@@ -242,7 +243,8 @@ final class QueueReader {
     }
 
     /** Adds the record of an entry, unless it is corrupt or the filter rejects it. */
-    private boolean add(Found found, QueueKey queue, Entries entries, int i, @Nullable RecordFilter filter)
+    private boolean add(
+            Found found, QueueKey queue, Entries entries, int i, @Nullable RecordFilter filter, RangeLoader loader)
             throws IOException {
         long physical = entries.physical(i);
         Segment segment = log.segmentOf(physical);
@@ -252,9 +254,9 @@ final class QueueReader {
         }
         boolean added = false;
         try {
-            MessageRecord record = intactRecord(segment, entries, i);
+            MessageRecord record = intactRecord(segment, entries, i, loader);
             if (record == null && !corrupt.report(physical)) {
-                record = intactRecord(segment, entries, i);
+                record = intactRecord(segment, entries, i, new RangeLoader(entries, tagsCode -> false));
             }
             if (record == null) {
                 damaged.met(queue, entries.offset(i), physical);
@@ -274,9 +276,10 @@ final class QueueReader {
      * The record of an entry; null if it is corrupt. Recent records are checked too, because the kernel may have evicted any
      * page and read it from the disk again.
      */
-    private @Nullable MessageRecord intactRecord(Segment segment, Entries entries, int i) throws IOException {
+    private @Nullable MessageRecord intactRecord(Segment segment, Entries entries, int i, RangeLoader loader)
+            throws IOException {
         long physical = entries.physical(i);
-        boolean isReadable = !mayBeOnDisk(physical) || segment.load(segment.index(physical), entries.size(i));
+        boolean isReadable = !mayBeOnDisk(physical) || loader.load(segment, i);
         MessageRecord record = isReadable ? CommitLog.recordAt(segment, physical) : null;
         boolean isIntact = record != null
                 && record.size() == entries.size(i)

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.lucene.tests.mockfile.FilterFileChannel;
 import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 
@@ -23,6 +24,7 @@ final class WornDisk extends FilterFileSystemProvider {
 
     private final String worn;
     private volatile long bad = NONE;
+    private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean gone;
     private volatile boolean failsInMappings;
 
@@ -53,6 +55,11 @@ final class WornDisk extends FilterFileSystemProvider {
         gone = true;
     }
 
+    /** The read calls on its files so far. */
+    int reads() {
+        return reads.get();
+    }
+
     /** All can be read from now on. */
     void replace() {
         bad = NONE;
@@ -80,6 +87,7 @@ final class WornDisk extends FilterFileSystemProvider {
         return new FilterFileChannel(super.newFileChannel(path, options, attributes)) {
             @Override
             public int read(ByteBuffer into, long position) throws IOException {
+                reads.addAndGet(isWorn ? 1 : 0);
                 boolean isBad = position <= bad && bad < position + into.remaining();
                 if (isWorn && (isBad || (gone && asksDisk))) {
                     throw new IOException("Input/output error");

@@ -6,7 +6,8 @@ import java.nio.channels.FileChannel;
 
 /** Reads for those who look at a file through a mapping. */
 public final class FileReads {
-    private static final int STEP = 64 * 1024;
+    /** The most bytes of one system call. */
+    public static final int STEP = 256 * 1024;
 
     private FileReads() {}
 
