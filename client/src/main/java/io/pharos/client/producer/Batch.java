@@ -1,7 +1,5 @@
 package io.pharos.client.producer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
@@ -43,9 +41,8 @@ final class Batch {
         boolean single = sends.size() == 1;
         // A topic that is its own template cannot be created.
         String template = settings.autoCreateTopics() ? TEMPLATE_TOPIC : queue.topic();
-        String properties = single
-                ? UTF_8.decode(first.properties().duplicate()).toString()
-                : MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
+        String properties =
+                single ? first.properties() : MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
         return new SendMessage(
                 single ? SendMessage.Form.SHORT : SendMessage.Form.BATCH,
                 settings.group(),
@@ -55,7 +52,7 @@ final class Batch {
                 queue.queueId(),
                 first.sysFlag(),
                 first.bornMillis(),
-                0,
+                single || sends.get(0).observed != null ? 0 : SendMessage.FIRST_ID_ONLY,
                 properties,
                 0,
                 false,
@@ -67,7 +64,7 @@ final class Batch {
     private ByteBuffer body() {
         ByteBuffer body = ByteBuffer.allocate(bytes);
         for (PendingSend send : sends) {
-            send.message.writeTo(body);
+            body.put(send.message.entry());
         }
         return body.flip();
     }

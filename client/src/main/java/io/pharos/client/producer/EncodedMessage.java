@@ -1,42 +1,74 @@
 package io.pharos.client.producer;
 
 import io.pharos.protocol.message.BatchBody;
+import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
 
 /**
- * A message in wire form.
+ * A message in wire form. Thousands wait at a time, and the garbage collector copies each of their objects, so one array holds
+ * the id, the body and the properties.
  *
- * @param properties UTF-8
- * @param body compressed as {@code sysFlag} says
+ * @param entry in the format of {@link BatchBody}; never changed
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
  * @param prioritized whether the broker chooses its queue, which it does not do in a batch
  * @param lite whether it belongs to a lite topic
- * @param orderingHash the hash of the ordering key or the lite topic; null for an unordered message
- * @param idempotencyHash the hash of the idempotency key; null without one
+ * @param orderingHash the hash of the ordering key or the lite topic; {@link #NO_HASH} for an unordered message
+ * @param idempotencyHash the hash of the idempotency key, or {@link #NO_HASH}
  */
+@SuppressWarnings("ArrayRecordComponent")
 record EncodedMessage(
-        String id,
-        ByteBuffer properties,
-        ByteBuffer body,
+        byte[] entry,
+        int bodyBytes,
         int sysFlag,
         long bornMillis,
         boolean delayed,
         boolean prioritized,
         boolean lite,
-        @Nullable Integer orderingHash,
-        @Nullable Integer idempotencyHash) {
-    private static final int ENTRY_HEADER_BYTES = 22;
+        long orderingHash,
+        long idempotencyHash) {
+    /** No int has this value. */
+    static final long NO_HASH = Long.MIN_VALUE;
+
+    private static final int BODY_LENGTH_AT = 16;
+    private static final int BODY_AT = 20;
+    private static final int ID_IN_PROPERTIES = MessageProperties.UNIQUE_KEY.length() + 1;
+
+    /**
+     * Magic, checksum and user flag are 0.
+     *
+     * @param properties UTF-8, starting with the unique key
+     */
+    static byte[] entryOf(ByteBuffer body, byte[] properties) {
+        ByteBuffer entry = ByteBuffer.allocate(BODY_AT + body.remaining() + Short.BYTES + properties.length);
+        entry.putInt(entry.capacity()).position(BODY_LENGTH_AT);
+        entry.putInt(body.remaining()).put(body);
+        return entry.putShort((short) properties.length).put(properties).array();
+    }
+
+    String id() {
+        return new String(entry, propertiesAt() + ID_IN_PROPERTIES, MessageIds.LENGTH, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Compressed as {@code sysFlag} says. */
+    ByteBuffer body() {
+        return ByteBuffer.wrap(entry, BODY_AT, bodyBytes).slice();
+    }
+
+    String properties() {
+        return new String(entry, propertiesAt(), entry.length - propertiesAt(), StandardCharsets.UTF_8);
+    }
+
+    private int propertiesAt() {
+        return BODY_AT + bodyBytes + Short.BYTES;
+    }
+
+    boolean isOrdered() {
+        return orderingHash != NO_HASH;
+    }
 
     /** Its size in a batch. */
     int wireBytes() {
-        return ENTRY_HEADER_BYTES + body.remaining() + properties.remaining();
-    }
-
-    /** Appends it in the format of {@link BatchBody}. Magic, checksum and user flag are 0. */
-    void writeTo(ByteBuffer batch) {
-        batch.putInt(wireBytes()).putInt(0).putInt(0).putInt(0);
-        batch.putInt(body.remaining()).put(body.duplicate());
-        batch.putShort((short) properties.remaining()).put(properties.duplicate());
+        return entry.length;
     }
 }

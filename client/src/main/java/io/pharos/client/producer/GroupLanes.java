@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -28,13 +27,13 @@ final class GroupLanes {
 
     /** Whether a message belongs here, unless it is ordered. */
     static boolean isTied(PendingSend send) {
-        return send.uncertainAt != null || send.message.idempotencyHash() != null;
+        return send.uncertainAt != null || send.message.idempotencyHash() != EncodedMessage.NO_HASH;
     }
 
     Lane laneOf(PendingSend send) {
         String group = send.uncertainAt != null
                 ? send.uncertainAt.brokerName()
-                : groupOf(Objects.requireNonNull(send.message.idempotencyHash()));
+                : groupOf((int) send.message.idempotencyHash());
         return group == null ? unmapped : lanes.computeIfAbsent(group, name -> new Lane());
     }
 

@@ -10,6 +10,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
 import java.nio.ByteBuffer;
 import java.time.ZoneId;
+import java.util.Optional;
 
 /** Validates, compresses and encodes messages on the sender's thread. Thread-safe. */
 final class MessageEncoder {
@@ -64,21 +65,21 @@ final class MessageEncoder {
             }
         }
         long now = clock.wallMillis();
-        String id = ids.next(now);
+        int bodyBytes = body.remaining();
         return new EncodedMessage(
-                id,
-                properties(message, id, half),
-                body,
+                EncodedMessage.entryOf(body, properties(message, ids.next(now), half)),
+                bodyBytes,
                 half ? sysFlag | SysFlag.PREPARED : sysFlag,
                 now,
                 half || isDelayed(message),
                 prioritized,
                 lite,
-                message.orderingKey()
-                        .or(message::liteTopic)
-                        .map(String::hashCode)
-                        .orElse(null),
-                message.idempotencyKey().map(String::hashCode).orElse(null));
+                hashOf(lite ? message.liteTopic() : message.orderingKey()),
+                hashOf(message.idempotencyKey()));
+    }
+
+    private static long hashOf(Optional<String> key) {
+        return key.isPresent() ? key.get().hashCode() : EncodedMessage.NO_HASH;
     }
 
     static boolean isDelayed(Message message) {
@@ -87,7 +88,7 @@ final class MessageEncoder {
                 || message.deliveryTime().isPresent();
     }
 
-    private ByteBuffer properties(Message message, String id, boolean half) {
+    private byte[] properties(Message message, String id, boolean half) {
         StringBuilder text = new StringBuilder(64);
         MessageProperties.append(text, MessageProperties.UNIQUE_KEY, id);
         message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
@@ -119,6 +120,6 @@ final class MessageEncoder {
             throw new InvalidArgumentException("tag, keys and properties have " + bytes.length + " bytes, the limit is "
                     + MAX_PROPERTY_BYTES + "; move data into the body");
         }
-        return ByteBuffer.wrap(bytes);
+        return bytes;
     }
 }

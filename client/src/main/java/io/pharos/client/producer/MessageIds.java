@@ -11,6 +11,9 @@ import java.util.HexFormat;
  * the producer, 4 of milliseconds since the start of the month, and a 2-byte counter, in hexadecimal. Thread-safe.
  */
 final class MessageIds {
+    /** The characters of an id. */
+    static final int LENGTH = 32;
+
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final int IDS_PER_PREFIX = 1 << 16;
 

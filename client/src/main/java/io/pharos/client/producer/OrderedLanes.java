@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -31,16 +30,18 @@ final class OrderedLanes {
     private List<MessageQueue> target = List.of();
     private boolean changing;
 
-    void add(PendingSend send) {
-        if (changing || layout.isEmpty()) {
-            unmapped.add(send);
-        } else {
-            int hash = Objects.requireNonNull(send.message.orderingHash());
+    /** Returns false if the message certainly has to wait for a response. */
+    boolean add(PendingSend send) {
+        Lane lane = unmapped;
+        if (!changing && !layout.isEmpty()) {
+            int hash = (int) send.message.orderingHash();
             int index =
                     send.message.lite() ? LiteTopics.queueIndex(hash, layout.size()) : Math.abs(hash % layout.size());
             MessageQueue queue = send.uncertainAt == null ? layout.get(index) : send.uncertainAt;
-            lanes.computeIfAbsent(queue, absent -> new Lane()).add(send);
+            lane = lanes.computeIfAbsent(queue, absent -> new Lane());
         }
+        lane.add(send);
+        return lane.requests == 0;
     }
 
     /** Call it on each route change, and periodically while messages wait. */

@@ -282,7 +282,7 @@ public final class Producer implements AutoCloseable {
                 encoded.sysFlag(),
                 encoded.bornMillis(),
                 0,
-                StandardCharsets.UTF_8.decode(encoded.properties().duplicate()).toString(),
+                encoded.properties(),
                 0,
                 false,
                 null,

@@ -96,15 +96,21 @@ final class TopicSender {
                 watch(wireTopic, this::routeChanged);
             }
             pending++;
-            if (send.message.orderingHash() != null) {
-                ordered.add(send);
-                dispatchOrdered(send.startNanos);
+            if (send.message.isOrdered()) {
+                if (ordered.add(send)) {
+                    dispatchOrdered(send.startNanos);
+                }
             } else if (GroupLanes.isTied(send)) {
                 tied.laneOf(send).add(send);
                 dispatchTied(send.startNanos);
             } else {
+                boolean wasEmpty = unordered.isEmpty();
+                boolean wasFull = unordered.hasFullBatch(settings.maxBatchBytes());
                 unordered.add(send);
-                dispatchUnordered(send.startNanos);
+                // Earlier messages that wait have found no capacity, and a response or the timer tries again.
+                if (wasEmpty || wasFull != unordered.hasFullBatch(settings.maxBatchBytes())) {
+                    dispatchUnordered(send.startNanos);
+                }
             }
             scheduleTick();
             return true;
@@ -281,9 +287,7 @@ final class TopicSender {
     private void putBack(Lane from, List<PendingSend> sends) {
         for (int i = sends.size() - 1; i >= 0; i--) {
             PendingSend send = sends.get(i);
-            Lane lane = send.message.orderingHash() != null
-                    ? from
-                    : GroupLanes.isTied(send) ? tied.laneOf(send) : unordered;
+            Lane lane = send.message.isOrdered() ? from : GroupLanes.isTied(send) ? tied.laneOf(send) : unordered;
             lane.putBack(List.of(send));
         }
     }

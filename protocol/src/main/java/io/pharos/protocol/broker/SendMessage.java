@@ -71,6 +71,12 @@ public record SendMessage(
     public static final RequestSpec<SendMessage> REPLY_SHORT =
             new RequestSpec<>(325, "SEND_REPLY_MESSAGE_V2", command -> decode(command, Form.REPLY_SHORT));
 
+    /**
+     * As the flag of a batch, whose messages have flags of their own: the response needs only the first message's id. Apache
+     * RocketMQ ignores it.
+     */
+    public static final int FIRST_ID_ONLY = 0x50484931;
+
     private static final int DEFAULT_QUEUES = 4;
 
     /** The requests. */
