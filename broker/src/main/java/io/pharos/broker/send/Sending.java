@@ -312,8 +312,10 @@ public final class Sending {
             throw illegal("the batch has no message");
         }
         List<Message> messages = new ArrayList<>(parts.size());
+        boolean allHalf = isHalf(request.properties(), request.sysFlag());
+        int sysFlag = typed(request.sysFlag(), topic);
         for (BatchBody.Part part : parts) {
-            if (isHalf(request.properties(), request.sysFlag()) || isHalf(part.properties(), 0)) {
+            if (allHalf || isHalf(part.properties(), 0)) {
                 throw illegal("messages of a batch cannot be transactional; send them one by one");
             }
             Decodable.check(request.sysFlag(), part.body());
@@ -324,7 +326,7 @@ public final class Sending {
                     request.topic(),
                     queue,
                     part.flag(),
-                    typed(request.sysFlag(), topic),
+                    sysFlag,
                     request.bornMillis(),
                     born,
                     request.reconsumeTimes(),
@@ -389,7 +391,7 @@ public final class Sending {
         observer.stored(topic, queue, appended.count(), request.body().remaining());
         observer.appended(topic, request.properties(), appended.count(), appended.bytes());
         String id = MessageId.text(settings.host(), appended.physicalOffset(0));
-        if (appended.count() > 1) {
+        if (appended.count() > 1 && request.flag() != SendMessage.FIRST_ID_ONLY) {
             StringBuilder ids = new StringBuilder(id);
             for (int i = 1; i < appended.count(); i++) {
                 ids.append(',').append(MessageId.text(settings.host(), appended.physicalOffset(i)));

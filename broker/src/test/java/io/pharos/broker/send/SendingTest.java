@@ -292,6 +292,32 @@ class SendingTest {
     }
 
     @Test
+    void aBatchMayAskForItsFirstIdOnly() throws Exception {
+        ByteBuffer body = batch("UNIQ_KEY\u0001u\u0002", "a", "bb");
+        SendMessage.Answer answer = answer(broker.ask(new SendMessage(
+                Form.BATCH,
+                "p",
+                "T",
+                "TBW102",
+                4,
+                2,
+                0,
+                0,
+                SendMessage.FIRST_ID_ONLY,
+                "",
+                0,
+                false,
+                null,
+                true,
+                body)));
+
+        List<MessageRecord> stored = broker.records("T", 2);
+        assertThat(stored).extracting(MessageRecord::flag).containsExactly(9, 9);
+        assertThat(answer.msgId())
+                .isEqualTo(MessageId.text(MessagingFixture.HOST, stored.get(0).physicalOffset()));
+    }
+
+    @Test
     void aBatchIsStoredMessageByMessageAndAnsweredWithAllPlaces() throws Exception {
         SendMessage.Answer answer =
                 answer(broker.ask(message(Form.BATCH, "T", 2, "", batch("UNIQ_KEY\u0001u\u0002", "a", "bb", "ccc"))));
