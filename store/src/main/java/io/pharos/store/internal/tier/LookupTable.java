@@ -5,7 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.PrimitiveIterator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -29,18 +29,21 @@ record LookupTable(List<Page> pages) {
         return (long) number << Integer.SIZE | block;
     }
 
-    /** Sorts the first {@code count} {@link #entry entries}, and writes their pages. */
-    static LookupTable write(long[] entries, int count, Sink sink) throws IOException {
-        Arrays.sort(entries, 0, count);
+    /** Writes the pages of sorted {@link #entry entries}. */
+    static LookupTable write(PrimitiveIterator.OfLong sorted, Sink sink) throws IOException {
+        long[] entries = new long[PAGE_ENTRIES];
         List<Page> pages = new ArrayList<>();
-        for (int from = 0; from < count; from += PAGE_ENTRIES) {
-            int size = Math.min(PAGE_ENTRIES, count - from);
+        while (sorted.hasNext()) {
+            int size = 0;
+            while (size < PAGE_ENTRIES && sorted.hasNext()) {
+                entries[size++] = sorted.nextLong();
+            }
             byte[] page = new byte[size * ENTRY_BYTES];
-            int first = (int) (entries[from] >>> Integer.SIZE);
+            int first = (int) (entries[0] >>> Integer.SIZE);
             long previous = first;
             for (int i = 0; i < size; i++) {
-                long number = entries[from + i] >>> Integer.SIZE;
-                long packed = (number - previous) << Short.SIZE | (entries[from + i] & 0xFFFF);
+                long number = entries[i] >>> Integer.SIZE;
+                long packed = (number - previous) << Short.SIZE | (entries[i] & 0xFFFF);
                 previous = number;
                 for (int plane = 0; plane < ENTRY_BYTES; plane++) {
                     page[plane * size + i] = (byte) (packed >>> (plane * Byte.SIZE));

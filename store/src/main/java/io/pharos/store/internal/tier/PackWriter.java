@@ -1,7 +1,7 @@
 package io.pharos.store.internal.tier;
 
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.index.RecordKeys;
+
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -23,16 +23,18 @@ public final class PackWriter {
 
     private static final int PAGE_QUEUES = 256;
 
+    /** A window counts a common key about once, and a pack lists it for each block. */
+    private static final int KEY_SLACK = 65_536;
+
     private final Window window;
     private final OutputStream out;
     private final List<Block> blocks = new ArrayList<>();
     private final Map<QueueKey, List<Run>> runs = new LinkedHashMap<>();
     private final List<QueueSpan> spans = new ArrayList<>();
-    private final RecordKeys hashes = new RecordKeys();
-    private final long[] positions;
-    private final long[] keys;
+    private final KeyHashes hashes = new KeyHashes();
+ private long[] keys;
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    private int positionCount;
+    
     private int keyCount;
     private long size;
     private long firstMillis = Long.MAX_VALUE;
@@ -45,12 +47,8 @@ public final class PackWriter {
     private PackWriter(Window window, List<QueueKey> queues, OutputStream out) {
         this.window = window;
         this.out = out;
-        positions = new long
-                [queues.stream()
-                        .mapToInt(queue -> window.chainOf(queue).records)
-                        .sum()];
-        keys = new long
-                [queues.stream().mapToInt(queue -> window.chainOf(queue).keys).sum()];
+        int expected = queues.stream().mapToInt(queue -> window.chainOf(queue).keys).sum();
+        keys = new long[expected + KEY_SLACK];
     }
 
     /** Writes the records of one of the window's {@link Window#classes}. */
@@ -68,7 +66,10 @@ public final class PackWriter {
         Window.Chain chain = window.chainOf(queue);
         List<Run> own = new ArrayList<>(1);
         long logOffset = -1;
-        for (int i = 0, next = chain.head; i < chain.records; i++, next = window.successor(next)) {
+        int following = chain.head;
+ for (int i = 0; i < chain.records; i++) {
+ int next = following;
+ following = window.successor(next);
             if (block.position() + window.size(next) > BLOCK_BYTES) {
                 endBlock();
                 block = window.size(next) > block.capacity() ? ByteBuffer.allocate(window.size(next)) : block;
@@ -77,6 +78,7 @@ public final class PackWriter {
             if (record != null) {
                 logOffset = logOffset < 0 ? record.physicalOffset() : logOffset;
                 index(record, own);
+ window.packed(next, blocks.size());
                 block.position(block.position() + record.size());
             }
         }
@@ -111,12 +113,12 @@ public final class PackWriter {
         }
         firstMillis = Math.min(firstMillis, millis);
         lastMillis = Math.max(lastMillis, millis);
-        positions[positionCount++] = LookupTable.entry((int) (record.physicalOffset() - window.from()), number);
-        hashes.read(record);
-        // A repair may have changed the record since the window counted its keys.
-        for (int i = 0; i < hashes.count() && keyCount < keys.length; i++) {
-            keys[keyCount++] = LookupTable.entry(hashes.hash(i), number);
-        }
+        hashes.forEachNew(record, hash -> {
+            if (keyCount == keys.length) {
+                keys = Arrays.copyOf(keys, keyCount + keyCount / 4);
+            }
+            keys[keyCount++] = LookupTable.entry(hash, number);
+        });
     }
 
     private void endBlock() throws IOException {
@@ -125,6 +127,7 @@ public final class PackWriter {
             RecordBlocks.encode(records);
             blocks.add(append(records));
             block.clear();
+ hashes.forget();
         }
     }
 
@@ -137,8 +140,9 @@ public final class PackWriter {
 
     private Pack finish(PackName name) throws IOException {
         endBlock();
-        LookupTable byPosition = LookupTable.write(positions, positionCount, this::append);
-        LookupTable byKey = LookupTable.write(keys, keyCount, this::append);
+        LookupTable byPosition = LookupTable.write(window.endPack(blocks.size()).iterator(), this::append);
+ Arrays.sort(keys, 0, keyCount);
+        LookupTable byKey = LookupTable.write(Arrays.stream(keys, 0, keyCount).iterator(), this::append);
         long indexAt = size;
         List<PackIndex.Page> directory = new ArrayList<>();
         for (int from = 0; from < spans.size(); from += PAGE_QUEUES) {

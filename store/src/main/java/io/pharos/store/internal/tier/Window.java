@@ -1,9 +1,11 @@
 package io.pharos.store.internal.tier;
 
+import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.protocol.message.SysFlag;
-import io.pharos.store.internal.index.RecordKeys;
+
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
@@ -25,7 +27,7 @@ public final class Window {
     /** As the queue id of records that are in no queue, and are only found by their log offset. */
     static final int NO_QUEUE = -1;
 
-    private static final int MAX_RECORDS = 1_000_000;
+    private static final int MAX_RECORDS = 1_500_000;
     private static final int MAX_KEYS = 3_000_000;
     private static final int MAX_CLASSES = 8;
     private static final int STEP_BYTES = 1024 * 1024;
@@ -34,10 +36,14 @@ public final class Window {
     private final LocalTier local;
     private final long from;
     private final Map<QueueKey, Chain> queues = new HashMap<>();
-    private final RecordKeys hashes = new RecordKeys();
+    private final KeyHashes hashes = new KeyHashes();
     private int[] positions = new int[1024];
     private int[] sizes = new int[1024];
+    
+    /** The next record of the same queue. Once a record is in a pack, the complement of its block's number in the window. */
     private int[] successors = new int[1024];
+
+    private int packedBlocks;
     private int records;
     private int keys;
     private long to;
@@ -109,9 +115,10 @@ public final class Window {
 
     private void add(MessageRecord record) {
         if (records == positions.length) {
-            positions = Arrays.copyOf(positions, records * 2);
-            sizes = Arrays.copyOf(sizes, records * 2);
-            successors = Arrays.copyOf(successors, records * 2);
+ int capacity = Math.min(records * 2, MAX_RECORDS + STEP_BYTES / RecordFormat.SMALLEST + 1);
+            positions = Arrays.copyOf(positions, capacity);
+            sizes = Arrays.copyOf(sizes, capacity);
+            successors = Arrays.copyOf(successors, capacity);
         }
         boolean isQueued = SysFlag.isQueued(record.sysFlag());
         Chain chain = queues.computeIfAbsent(
@@ -124,12 +131,12 @@ public final class Window {
         } else {
             successors[chain.tail] = records;
         }
-        hashes.read(record);
+        hashes.forEachNew(record, hash -> { chain.keys++; keys++; });
         chain.tail = records;
         chain.records++;
-        chain.keys += hashes.count();
+        
         chain.lastOffset = record.queueOffset();
-        keys += hashes.count();
+        
         positions[records] = Math.toIntExact(record.physicalOffset() - from);
         sizes[records++] = record.size();
     }
@@ -158,6 +165,20 @@ public final class Window {
 
     int successor(int record) {
         return successors[record];
+    }
+
+    /** Notes a record's block in the pack that is being written. Its {@link #successor} is lost. */
+    void packed(int record, int block) {
+        successors[record] = ~(packedBlocks + block);
+    }
+
+    /** Ends a pack, and returns the {@link LookupTable#entry entries} of its records' positions, in order. */
+    LongStream endPack(int blocks) {
+        int first = packedBlocks;
+        packedBlocks += blocks;
+        return IntStream.range(0, records)
+                .filter(record -> ~successors[record] >= first)
+                .mapToLong(record -> LookupTable.entry(positions[record], ~successors[record] - first));
     }
 
     int size(int record) {
