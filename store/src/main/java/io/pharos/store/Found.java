@@ -102,9 +102,18 @@ public final class Found {
         return !held.isEmpty() && held.get(held.size() - 1) == segment;
     }
 
-    /** Adds a record that is on the heap. */
+    /** Adds a record of the second tier. All of them must be in one array, where adjacent ones share a buffer. */
     void add(MessageRecord record) {
-        buffers.add(record.bytes());
+        ByteBuffer view = record.bytes();
+        ByteBuffer last = buffers.isEmpty() ? null : buffers.get(buffers.size() - 1);
+        if (last != null && view.arrayOffset() == last.arrayOffset() + last.limit()) {
+            last.limit(last.limit() + record.size());
+        } else {
+            byte[] block = view.array();
+            buffers.add(ByteBuffer.wrap(block)
+                    .slice(view.arrayOffset(), block.length - view.arrayOffset())
+                    .limit(record.size()));
+        }
         lastPhysical = record.physicalOffset();
         bytes += record.size();
         messages++;

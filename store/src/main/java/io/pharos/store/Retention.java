@@ -94,6 +94,7 @@ final class Retention {
     private volatile TopicExpiry expiry = TopicExpiry.NONE;
     private volatile LongSupplier uploadedTo = () -> Long.MAX_VALUE;
     private volatile long localBytes;
+    private volatile LongSupplier localMillis = () -> 0;
     private volatile int percent = -1;
     private volatile boolean requested;
 
@@ -157,6 +158,18 @@ final class Retention {
         pin(uploaded);
         uploadedTo = uploaded;
         localBytes = maxLocalBytes;
+    }
+
+    void keepLocal(LongSupplier millis) {
+        localMillis = millis;
+    }
+
+    private boolean exceedsLocalBytes(Segment[] segments) throws IOException {
+        if (localBytes == 0 || !isTiered() || log.end() - log.start() <= localBytes) {
+            return false;
+        }
+        long keepMillis = localMillis.getAsLong();
+        return keepMillis == 0 || youngestMillis(segments) <= clock.wallMillis() - keepMillis;
     }
 
     private boolean isTiered() {
@@ -321,7 +334,7 @@ final class Retention {
         String why = expired && due
                 ? "retention time expired"
                 : isForced(segments) ? "the disk is " + percent + " % full" : "";
-        if (why.isEmpty() && localBytes > 0 && isTiered() && log.end() - log.start() > localBytes) {
+        if (why.isEmpty() && exceedsLocalBytes(segments)) {
             why = "the second tier has it, and the log exceeds tieredLocalBytes";
         }
         if (why.isEmpty()) {

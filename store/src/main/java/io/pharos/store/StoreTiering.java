@@ -20,6 +20,11 @@ record StoreTiering(CommitLog log, Queues queues, QueueReader reader, Retention 
     }
 
     @Override
+    public void keepLocal(LongSupplier millis) {
+        retention.keepLocal(millis);
+    }
+
+    @Override
     public void reportCorrupt(long logOffset) throws IOException {
         boolean unused = reader.corruptRecords().report(logOffset);
     }

@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -182,6 +183,29 @@ class TieredStoreTest {
             await().until(() -> store.logStart() > 0);
             assertThat(store.log().lacksUnexpired()).isFalse();
             assertThat(StoreRig.bodies(store, "T", 0)).hasSize(10);
+        }
+    }
+
+    @Test
+    void uploadedSegmentsStayWhileTheyMustBeLocal() throws Exception {
+        try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
+                TieredStore tier = new TieredStore(store, folder, 1)) {
+            AtomicInteger checks = new AtomicInteger();
+            store.localTier().keepLocal(() -> {
+                checks.incrementAndGet();
+                return Duration.ofHours(1).toMillis();
+            });
+            for (int i = 0; i < 2; i++) {
+                store.append(StoreRig.message("T", 0, "x".repeat(40_000)), true).get();
+            }
+            assertThat(store.checkpoint()).isTrue();
+            tier.upload(topic -> 1);
+            int before = checks.get();
+            await().until(() -> checks.get() > before + 2);
+            assertThat(store.logStart()).isZero();
+
+            clock.advance(Duration.ofHours(1));
+            await().until(() -> store.logStart() > 0);
         }
     }
 

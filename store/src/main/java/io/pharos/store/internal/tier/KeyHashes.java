@@ -1,9 +1,10 @@
 package io.pharos.store.internal.tier;
 
-import java.util.Arrays;
-import io.pharos.store.internal.index.RecordKeys;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.index.RecordKeys;
+import java.util.Arrays;
 import java.util.function.IntConsumer;
+
 /** The hashes under which records are found, without most repeats: many records share a tag. Not thread-safe. */
 final class KeyHashes {
     private final RecordKeys keys = new RecordKeys();

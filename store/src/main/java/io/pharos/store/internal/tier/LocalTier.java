@@ -15,6 +15,9 @@ public interface LocalTier {
      */
     void attach(TierReader tier, LongSupplier uploadedTo, long localBytes);
 
+    /** Segments with records younger than this are not deleted merely because they are uploaded. */
+    void keepLocal(LongSupplier millis);
+
     /** Reports a corrupt record. Throws while it waits for a repair from another replica. */
     void reportCorrupt(long logOffset) throws IOException;
 

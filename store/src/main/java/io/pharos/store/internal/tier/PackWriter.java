@@ -1,7 +1,6 @@
 package io.pharos.store.internal.tier;
 
 import io.pharos.protocol.message.MessageRecord;
-
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -32,9 +31,9 @@ public final class PackWriter {
     private final Map<QueueKey, List<Run>> runs = new LinkedHashMap<>();
     private final List<QueueSpan> spans = new ArrayList<>();
     private final KeyHashes hashes = new KeyHashes();
- private long[] keys;
+    private long[] keys;
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    
+
     private int keyCount;
     private long size;
     private long firstMillis = Long.MAX_VALUE;
@@ -47,7 +46,8 @@ public final class PackWriter {
     private PackWriter(Window window, List<QueueKey> queues, OutputStream out) {
         this.window = window;
         this.out = out;
-        int expected = queues.stream().mapToInt(queue -> window.chainOf(queue).keys).sum();
+        int expected =
+                queues.stream().mapToInt(queue -> window.chainOf(queue).keys).sum();
         keys = new long[expected + KEY_SLACK];
     }
 
@@ -67,9 +67,9 @@ public final class PackWriter {
         List<Run> own = new ArrayList<>(1);
         long logOffset = -1;
         int following = chain.head;
- for (int i = 0; i < chain.records; i++) {
- int next = following;
- following = window.successor(next);
+        for (int i = 0; i < chain.records; i++) {
+            int next = following;
+            following = window.successor(next);
             if (block.position() + window.size(next) > BLOCK_BYTES) {
                 endBlock();
                 block = window.size(next) > block.capacity() ? ByteBuffer.allocate(window.size(next)) : block;
@@ -78,7 +78,7 @@ public final class PackWriter {
             if (record != null) {
                 logOffset = logOffset < 0 ? record.physicalOffset() : logOffset;
                 index(record, own);
- window.packed(next, blocks.size());
+                window.packed(next, blocks.size());
                 block.position(block.position() + record.size());
             }
         }
@@ -127,7 +127,7 @@ public final class PackWriter {
             RecordBlocks.encode(records);
             blocks.add(append(records));
             block.clear();
- hashes.forget();
+            hashes.forget();
         }
     }
 
@@ -141,7 +141,7 @@ public final class PackWriter {
     private Pack finish(PackName name) throws IOException {
         endBlock();
         LookupTable byPosition = LookupTable.write(window.endPack(blocks.size()).iterator(), this::append);
- Arrays.sort(keys, 0, keyCount);
+        Arrays.sort(keys, 0, keyCount);
         LookupTable byKey = LookupTable.write(Arrays.stream(keys, 0, keyCount).iterator(), this::append);
         long indexAt = size;
         List<PackIndex.Page> directory = new ArrayList<>();

@@ -1,11 +1,8 @@
 package io.pharos.store.internal.tier;
 
-import java.util.stream.LongStream;
-import java.util.stream.IntStream;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.protocol.message.SysFlag;
-
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
@@ -20,6 +17,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A range of the confirmed log, with its records' positions grouped by queue. Holds 12 bytes a record. Not thread-safe. */
@@ -39,7 +38,7 @@ public final class Window {
     private final KeyHashes hashes = new KeyHashes();
     private int[] positions = new int[1024];
     private int[] sizes = new int[1024];
-    
+
     /** The next record of the same queue. Once a record is in a pack, the complement of its block's number in the window. */
     private int[] successors = new int[1024];
 
@@ -115,7 +114,7 @@ public final class Window {
 
     private void add(MessageRecord record) {
         if (records == positions.length) {
- int capacity = Math.min(records * 2, MAX_RECORDS + STEP_BYTES / RecordFormat.SMALLEST + 1);
+            int capacity = Math.min(records * 2, MAX_RECORDS + STEP_BYTES / RecordFormat.SMALLEST + 1);
             positions = Arrays.copyOf(positions, capacity);
             sizes = Arrays.copyOf(sizes, capacity);
             successors = Arrays.copyOf(successors, capacity);
@@ -131,12 +130,15 @@ public final class Window {
         } else {
             successors[chain.tail] = records;
         }
-        hashes.forEachNew(record, hash -> { chain.keys++; keys++; });
+        hashes.forEachNew(record, hash -> {
+            chain.keys++;
+            keys++;
+        });
         chain.tail = records;
         chain.records++;
-        
+
         chain.lastOffset = record.queueOffset();
-        
+
         positions[records] = Math.toIntExact(record.physicalOffset() - from);
         sizes[records++] = record.size();
     }

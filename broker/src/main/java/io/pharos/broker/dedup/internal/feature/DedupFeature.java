@@ -93,6 +93,8 @@ public final class DedupFeature implements Feature, MasterService {
     @Override
     public void contribute(Contributions broker) {
         broker.state(ids);
+        // A new replica rebuilds its index from its local log.
+        storage.store().localTier().keepLocal(this::longestWindow);
         broker.masterService(this);
         topics.checkChangesBy(this::requireLevel);
         broker.requests(client(GetDedupWindow.SPEC, Action.PUB)
