@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Three machines, each with a name server, a controller and a replica of one broker group. */
 final class Cluster implements AutoCloseable {
@@ -35,6 +36,7 @@ final class Cluster implements AutoCloseable {
 
     private final List<Tmpfs> disks = new ArrayList<>();
     private long retainedFrom;
+    private Optional<Path> bucket = Optional.empty();
 
     /** The disk is empty if this test may not mount one. */
     record Machine(int host, Server nameServer, Server broker, Optional<Tmpfs> disk) {
@@ -56,6 +58,27 @@ final class Cluster implements AutoCloseable {
         return IntStream.range(0, MACHINES)
                 .mapToObj(host -> subnet.map(net -> net.address(host)).orElse("127.0.0.1") + ":" + TestPorts.reserve())
                 .toList();
+    }
+
+    /** Starts brokers that upload to a shared directory, and keep little of their log. */
+    void startWithTier(Path directory) throws IOException {
+        bucket = Optional.of(directory.resolve("bucket"));
+        start(directory);
+    }
+
+    /** The directory of the second tier, if there is one. */
+    Optional<Path> bucket() {
+        return bucket;
+    }
+
+    private List<String> withTier(List<String> settings) {
+        Stream<String> tier = bucket.stream()
+                .flatMap(path -> Stream.of(
+                        "tieredStoreUrl=file://" + path,
+                        "tieredWindowSeconds=2",
+                        "tieredLocalBytes=" + 2 * SEGMENT_BYTES,
+                        "tieredBackup=true"));
+        return Stream.concat(settings.stream(), tier).toList();
     }
 
     void start(Path directory) throws IOException {
@@ -96,7 +119,8 @@ final class Cluster implements AutoCloseable {
             machines.add(new Machine(
                     host,
                     new Server(lab, prefix, "nameserver", nameServer, directory.resolve("n" + host), controller),
-                    new Server(lab, prefix, "broker", replicas.get(host), mountPoint.resolve("store"), replica),
+                    new Server(
+                            lab, prefix, "broker", replicas.get(host), mountPoint.resolve("store"), withTier(replica)),
                     disk));
         }
         awaitRepaired();
@@ -147,9 +171,13 @@ final class Cluster implements AutoCloseable {
             List<ReplicaGroups.Replica> complete =
                     replicas.stream().filter(this::isComplete).toList();
             assertThat(complete).as("%s", replicas).hasSize(MACHINES);
-            assertThat(complete.stream().map(replica -> replica.log().start()).distinct())
-                    .as("log starts of %s", replicas)
-                    .hasSize(1);
+            if (bucket.isEmpty()) {
+                assertThat(complete.stream()
+                                .map(replica -> replica.log().start())
+                                .distinct())
+                        .as("log starts of %s", replicas)
+                        .hasSize(1);
+            }
             master.set(complete.stream()
                     .filter(replica -> replica.role() == Topology.Role.MASTER)
                     .findFirst()
@@ -165,7 +193,7 @@ final class Cluster implements AutoCloseable {
                 && Boolean.TRUE.equals(replica.inSync())
                 && log != null
                 && log.corruptAt() == null
-                && log.start() <= retainedFrom;
+                && (bucket.isPresent() ? !log.lacksUnexpired() : log.start() <= retainedFrom);
     }
 
     @Override

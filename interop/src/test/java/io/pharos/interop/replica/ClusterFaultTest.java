@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,19 @@ class ClusterFaultTest {
             .flatMap(Stream::of)
             .toList();
 
+    /** The other faults rely on a log that keeps its start. */
+    private static final List<Fault> TIER_FAULTS = Stream.<Fault[]>of(Outage.values(), new Fault[] {
+                new TierOutage(),
+                LostFiles.LOSE_MASTER_DISK,
+                LostFiles.LOSE_SLAVE_DISK,
+                LostFiles.LOSE_COMMIT_LOG,
+                LostFiles.LOSE_CONFIG,
+                FullDisk.FILL_DISK,
+                new ElectByForce()
+            })
+            .flatMap(Stream::of)
+            .toList();
+
     /** Every run starts with these. */
     private static final List<Fault> FIRST = List.of(FullDisk.CROWD_SLAVE_DISK, LostFiles.LOSE_MASTER_DISK);
 
@@ -46,19 +60,33 @@ class ClusterFaultTest {
 
     @Test
     void nothingAcknowledgedIsLostAndReplicasAgree() throws Exception {
-        LOG.info("starting seed=[{}] faults=[{}]", SEED, ROUNDS);
+        runFaults(false, ROUNDS);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    void withASecondTier() throws Exception {
+        runFaults(true, Integer.getInteger("faults", 2 * TIER_FAULTS.size()));
+    }
+
+    private void runFaults(boolean tiered, int rounds) throws Exception {
+        LOG.info("starting seed=[{}] faults=[{}] tiered=[{}]", SEED, rounds, tiered);
         Random random = new Random(SEED);
         List<Fault> done = new ArrayList<>();
         try (Cluster cluster = new Cluster(new Lab(ClusterFaultTest.class))) {
-            cluster.start(directory);
+            if (tiered) {
+                cluster.startWithTier(directory);
+            } else {
+                cluster.start(directory);
+            }
             try (Traffic traffic = new Traffic(cluster)) {
                 traffic.betweenFaults(cluster.awaitRepaired());
-                for (Fault fault : schedule(cluster, random)) {
+                for (Fault fault : schedule(tiered ? TIER_FAULTS : FAULTS, rounds, cluster, random)) {
                     done.add(fault);
                     run(
                             fault,
                             new Fault.Scene(cluster, traffic, cluster.awaitRepaired(), new Random(random.nextLong())));
-                    if (done.size() % ROUNDS_PER_CHECK == 0 || done.size() == ROUNDS) {
+                    if (done.size() % ROUNDS_PER_CHECK == 0 || done.size() == rounds) {
                         check(cluster, traffic);
                         LOG.info("checked faults=[{}] acknowledged=[{}]", done.size(), traffic);
                     }
@@ -86,14 +114,14 @@ class ClusterFaultTest {
     }
 
     /** Every possible fault occurs once before any occurs again. */
-    private static List<Fault> schedule(Cluster cluster, Random random) {
-        List<Fault> possible = FAULTS.stream()
+    private static List<Fault> schedule(List<Fault> faults, int rounds, Cluster cluster, Random random) {
+        List<Fault> possible = faults.stream()
                 .filter(fault ->
                         fault.isPossible(cluster) && fault.toString().matches(System.getProperty("only", ".*")))
                 .toList();
         assertThat(possible).as("selected faults").isNotEmpty();
         List<Fault> schedule = new ArrayList<>();
-        while (schedule.size() < ROUNDS) {
+        while (schedule.size() < rounds) {
             List<Fault> shuffled = new ArrayList<>(possible);
             Collections.shuffle(shuffled, random);
             if (schedule.isEmpty()) {
@@ -101,12 +129,16 @@ class ClusterFaultTest {
             }
             schedule.addAll(shuffled);
         }
-        return schedule.subList(0, ROUNDS);
+        return schedule.subList(0, rounds);
     }
 
     private static void run(Fault fault, Fault.Scene scene) throws Exception {
         LOG.info("fault begins fault=[{}] master=[{}]", fault, scene.master());
         scene.traffic().setFaulty(true);
+        if (scene.cluster().bucket().isPresent()) {
+            // So that uploads are in progress, and earlier messages leave the local disks.
+            scene.traffic().sendBallast(30);
+        }
         fault.run(scene);
         scene.traffic().awaitService();
         Machine master = scene.cluster().awaitRepaired();
@@ -122,7 +154,11 @@ class ClusterFaultTest {
         for (ReplicaState state : ReplicaState.values()) {
             Inspector.eventually("equal state").untilAsserted(() -> state.assertEqual(cluster));
         }
-        cluster.inspector.assertEqualLogs(cluster.brokers());
+        if (cluster.bucket().isPresent()) {
+            TierOutage.assertTierIsIntact(cluster);
+        } else {
+            cluster.inspector.assertEqualLogs(cluster.brokers());
+        }
         traffic.resume();
     }
 }

@@ -18,7 +18,6 @@ final class Traffic implements AutoCloseable {
             TimerLoad::new,
             OpenTransactionLoad::new,
             RetryLoad::new,
-            ExactlyOnceLoad::new,
             PopLoad::new,
             GrpcLoad::new,
             LiteLoad::new,
@@ -43,6 +42,10 @@ final class Traffic implements AutoCloseable {
         clients = new Clients(cluster);
         clients.create(BALLAST);
         LOADS.forEach(load -> loads.add(load.apply(clients)));
+        if (cluster.bucket().isEmpty()) {
+            // Its window would keep the whole log on the local disks.
+            loads.add(new ExactlyOnceLoad(clients));
+        }
         loads.forEach(Load::resume);
         MessageLoad messages = new MessageLoad(cluster);
         loads.add(messages);

@@ -1,0 +1,58 @@
+package io.pharos.interop.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.protocol.internal.storage.VerifyTier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The second tier is unreachable while the log grows and the master is killed. */
+record TierOutage() implements Fault {
+    @Override
+    public boolean isPossible(Cluster cluster) {
+        return cluster.bucket().isPresent();
+    }
+
+    @Override
+    public void run(Scene scene) throws IOException {
+        Cluster cluster = scene.cluster();
+        Path bucket = cluster.bucket().orElseThrow();
+        Path away = Files.move(bucket, bucket.resolveSibling("unreachable"));
+        // A file in its place, so that nothing creates the directory again.
+        Files.createFile(bucket);
+        long end = cluster.logEnd(scene.master());
+        scene.traffic().sendBallast(50);
+        scene.master().broker().process().kill();
+        scene.traffic().awaitService();
+        for (Cluster.Machine survivor : cluster.without(scene.master())) {
+            assertThat(cluster.logStart(survivor))
+                    .as("log start of %s", survivor)
+                    .isLessThanOrEqualTo(end);
+        }
+        Files.delete(bucket);
+        Files.move(away, bucket);
+        scene.master().broker().restart();
+    }
+
+    /** Asserts that the replicas have deleted the start of their logs, and agree on objects that are all intact. */
+    static void assertTierIsIntact(Cluster cluster) {
+        Inspector.eventually("equal and intact tiers").untilAsserted(() -> {
+            List<VerifyTier.Answer> answers = cluster.machines.stream()
+                    .map(machine -> cluster.client(machine).read(new VerifyTier(true), VerifyTier.Answer::decode))
+                    .toList();
+            assertThat(answers).containsOnly(answers.get(0));
+            assertThat(answers.get(0).objects()).isPositive();
+            assertThat(answers.get(0))
+                    .extracting(VerifyTier.Answer::missing, VerifyTier.Answer::corrupt, VerifyTier.Answer::strays)
+                    .containsOnly(0L);
+            assertThat(cluster.machines).allMatch(machine -> cluster.logStart(machine) > 0);
+        });
+    }
+
+    @Override
+    public String toString() {
+        return "TIER_OUTAGE";
+    }
+}
