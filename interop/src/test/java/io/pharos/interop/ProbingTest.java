@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Stock brokers that are frozen or cut off, registering as they are delivered: each 30 seconds. */
+@EnabledIfSystemProperty(named = "long.runs", matches = "true")
 class ProbingTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     /** Ten seconds, and what a loaded machine adds; {@link NoticeMeasurement} measures. */

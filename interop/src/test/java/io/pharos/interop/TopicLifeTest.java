@@ -21,8 +21,10 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Topics come, change and go on brokers of both releases and with every way of registering that a broker has. */
+@EnabledIfSystemProperty(named = "long.runs", matches = "true")
 class TopicLifeTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final Duration A_SECOND = Duration.ofSeconds(1);

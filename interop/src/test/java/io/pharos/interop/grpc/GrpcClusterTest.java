@@ -150,6 +150,7 @@ class GrpcClusterTest extends GrpcClientCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void apacheRocketMqsProxyServesGrpcClients() throws Exception {
         String topic = topic("Proxied");
         String simple = group("proxied-simple", false);
