@@ -45,8 +45,7 @@ final class NameTable {
      */
     int add(byte[] name, int generation) {
         if (size >= slots.length / 4 * 3) {
-            rehash();
-        }
+            rehash(2 * slots.length); }
         while (lowestFreeId < idLimit && names[lowestFreeId] != null) {
             lowestFreeId++;
         }
@@ -55,7 +54,7 @@ final class NameTable {
             names = Arrays.copyOf(names, id + id / 2);
         }
         idLimit = Math.max(idLimit, id + 1);
-        slots[slotOf(name)] = id + 1;
+        slots[freeSlotFor(name)] = id + 1;
         names[id] = name;
         stamps.set(id, (long) generation << Integer.SIZE);
         ends.set(id, 0);
@@ -105,11 +104,28 @@ final class NameTable {
         return slot;
     }
 
-    private void rehash() {
-        slots = new int[2 * slots.length];
+    /** For a name that the table does not have. It reads no other name, each of which would be a cache miss. */
+private int freeSlotFor(byte[] name) {
+int slot = home(name);
+while (slots[slot] != 0) {
+slot = (slot + 1) & (slots.length - 1);
+}
+return slot;
+}
+
+/** Makes capacity for a number of names at once. */
+void reserve(int count) {
+int capacity = slots.length;
+while (count > capacity / 4 * 3) {
+capacity *= 2;
+}
+rehash(capacity);
+}
+
+private void rehash(int capacity) { slots = new int[capacity];
         for (int id = 0; id < idLimit; id++) {
             if (names[id] != null) {
-                slots[slotOf(names[id])] = id + 1;
+                slots[freeSlotFor(names[id])] = id + 1;
             }
         }
     }
