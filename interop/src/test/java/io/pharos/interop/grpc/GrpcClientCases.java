@@ -284,7 +284,7 @@ abstract class GrpcClientCases {
     }
 
     @Test
-    void aLiteSimpleConsumerReceivesTheNamesOfAllBrokers() {
+    void liteSimpleConsumersReceiveTheNamesOfAllBrokers() {
         String topic = liteParent("LiteSimple");
         LiteClient lite = clients.get("java").lite();
         List<String> names = List.of("a", "b", "c", "d", "e", "f");

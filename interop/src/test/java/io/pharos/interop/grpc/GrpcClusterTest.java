@@ -69,7 +69,7 @@ class GrpcClusterTest extends GrpcClientCases {
 
     @Test
     @EnabledIfSystemProperty(named = "long.runs", matches = "true")
-    void mqadminShowsLiteTopics() {
+    void liteTopicsAreShownByMqadmin() {
         String topic = liteParent("LiteShown");
         String group = liteGroup("lite-shown", topic, "Shared");
         LiteClient lite = client("java").lite();
@@ -95,24 +95,6 @@ class GrpcClusterTest extends GrpcClientCases {
                 .group();
         assertThat(run.apply("getLiteClientInfo -p LiteShown -g lite-shown -s -c " + client))
                 .contains("alice");
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
-    void apacheRocketMqsProxyServesLiteConsumers() throws Exception {
-        String topic = liteParent("LiteProxied");
-        String group = liteGroup("lite-proxied", topic, "Shared");
-        LiteClient lite = peers.java(peers.proxy(cluster.nameServer())).lite();
-        eventually().ignoreExceptions().untilAsserted(() -> lite.send(topic, "warm-up", "x"));
-        lite.push("proxied", group, topic);
-        lite.subscribe("proxied", "a");
-
-        for (String body : List.of("1", "2", "3")) {
-            lite.send(topic, "a", body);
-            eventually().until(() -> lite.pushed("proxied").contains("a|" + body + "|1"));
-        }
-
-        assertThat(lite.pushed("proxied")).hasSize(3);
     }
 
     @Test

@@ -45,7 +45,8 @@ final class NameTable {
      */
     int add(byte[] name, int generation) {
         if (size >= slots.length / 4 * 3) {
-            rehash(2 * slots.length); }
+            rehash(2 * slots.length);
+        }
         while (lowestFreeId < idLimit && names[lowestFreeId] != null) {
             lowestFreeId++;
         }
@@ -105,24 +106,25 @@ final class NameTable {
     }
 
     /** For a name that the table does not have. It reads no other name, each of which would be a cache miss. */
-private int freeSlotFor(byte[] name) {
-int slot = home(name);
-while (slots[slot] != 0) {
-slot = (slot + 1) & (slots.length - 1);
-}
-return slot;
-}
+    private int freeSlotFor(byte[] name) {
+        int slot = home(name);
+        while (slots[slot] != 0) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        return slot;
+    }
 
-/** Makes capacity for a number of names at once. */
-void reserve(int count) {
-int capacity = slots.length;
-while (count > capacity / 4 * 3) {
-capacity *= 2;
-}
-rehash(capacity);
-}
+    /** Makes capacity for a number of names at once. */
+    void reserve(int count) {
+        int capacity = slots.length;
+        while (count > capacity / 4 * 3) {
+            capacity *= 2;
+        }
+        rehash(capacity);
+    }
 
-private void rehash(int capacity) { slots = new int[capacity];
+    private void rehash(int capacity) {
+        slots = new int[capacity];
         for (int id = 0; id < idLimit; id++) {
             if (names[id] != null) {
                 slots[freeSlotFor(names[id])] = id + 1;

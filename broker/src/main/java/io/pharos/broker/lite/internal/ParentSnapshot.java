@@ -126,8 +126,9 @@ record ParentSnapshot(
             }
         }
         int count = in.count();
-parent.names.reserve(count);
-for (int left = count; left > 0; left--) { int id = parent.names.add(in.bytes(), (int) in.number());
+        parent.names.reserve(count);
+        for (int left = count; left > 0; left--) {
+            int id = parent.names.add(in.bytes(), (int) in.number());
             parent.names.update(id, in.number(), in.number(), in.number());
             for (long group = in.number(); group >= 0; group = in.number()) {
                 groups.get((int) group).set(id, in.number(), in.number() == 0 ? null : LiteLease.read(in));
