@@ -111,9 +111,14 @@ class TierFaultTest {
         }
         Collections.shuffle(faults, random);
         for (Runnable fault : faults) {
+            int earlier = bucket.late.size();
             fault.run();
             round(random.nextBoolean());
             bucket.disarm();
+            // Hours late, so after the first deletion, but within the day that a tombstone stays.
+            for (int i = 0; i < earlier; i++) {
+                bucket.late.remove(0).run();
+            }
             if (random.nextBoolean()) {
                 master.work();
                 slave.replicate(master);
