@@ -1,7 +1,5 @@
 package io.pharos.grpc.internal;
 
-import static org.awaitility.Awaitility.await;
-
 import apache.rocketmq.v2.Code;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.frontend.internal.BrokerCore;
