@@ -1,5 +1,7 @@
 package io.pharos.broker;
 
+import java.nio.file.Files;
+import io.pharos.base.FileOps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -85,6 +87,15 @@ final class TierRig implements AutoCloseable {
         for (Broker broker : Stream.concat(Stream.of(master), Stream.of(slaves)).toList()) {
             await().until(() -> number(broker, "commitLogMinOffset") >= next);
         }
+    }
+
+    boolean hasBackupAfter(long offset) throws IOException {
+        Path backups = bucket.resolve("backups");
+        return Files.isDirectory(backups)
+                && FileOps.system().list(backups).stream()
+                        .map(file -> file.getFileName().toString())
+                        .anyMatch(
+                                name -> name.matches("[0-9].*zip") && Long.parseLong(name.split("-", -1)[1]) > offset);
     }
 
     Restore.Result restore(int number, boolean takeOver) throws IOException {

@@ -258,7 +258,7 @@ class TierTest {
         lost.close();
         Broker restarted = rig.start(0, "tieredBackup", "true");
         long end = rig.fillSegment(restarted);
-        await().until(() -> hasBackupAfter(end));
+        await().until(() -> rig.hasBackupAfter(end));
         restarted.close();
         assertThatThrownBy(() -> rig.restore(0, true)).hasMessageContaining("is not an empty directory");
         rig.close();
@@ -279,14 +279,5 @@ class TierTest {
                 .containsExactlyInAnyOrder("read", "unread", "new", "open", "delayed", "timer"));
         rig.evict(broker);
         assertThat(rig.group.bodies(broker)).hasSize(6);
-    }
-
-    private boolean hasBackupAfter(long offset) throws IOException {
-        Path backups = rig.bucket.resolve("backups");
-        return Files.isDirectory(backups)
-                && FileOps.system().list(backups).stream()
-                        .map(file -> file.getFileName().toString())
-                        .anyMatch(
-                                name -> name.matches("[0-9].*zip") && Long.parseLong(name.split("-", -1)[1]) > offset);
     }
 }
