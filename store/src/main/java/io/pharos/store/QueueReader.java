@@ -77,6 +77,14 @@ final class QueueReader {
                 second == null ? localMin : Math.min(localMin, second.reader().minOffset(queue.name())));
     }
 
+    private Found tooSmall(long min, long max, long logStart) throws IOException {
+        TierReads second = tier;
+        if (second != null) {
+            second.reader().requireCovers(logStart);
+        }
+        return new Found(Found.Status.OFFSET_TOO_SMALL, min, min, max);
+    }
+
     void attach(TierReads second) {
         tier = second;
     }
@@ -147,8 +155,9 @@ final class QueueReader {
         if (max == 0) {
             return new Found(Found.Status.NO_MESSAGE_IN_QUEUE, 0, min, max);
         }
+        TierReads second = tier;
         if (offset < min) {
-            return new Found(Found.Status.OFFSET_TOO_SMALL, min, min, max);
+            return tooSmall(min, max, logStart);
         }
         if (offset >= max) {
             return offset == max
@@ -160,12 +169,17 @@ final class QueueReader {
             return null;
         }
         Found found = new Found(Found.Status.FOUND, offset, min, max);
-        TierReads second = tier;
         if (second != null && offset < localMin) {
             int messages =
                     most == MessageStore.NO_COUNT_LIMIT ? Integer.MAX_VALUE : Math.min(most, limits.memoryMessages());
             return second.read(
-                    queue.name(), found, localMin, messages, Math.min(mostBytes, limits.memoryBytes()), filter);
+                    queue.name(),
+                    found,
+                    localMin,
+                    logStart,
+                    messages,
+                    Math.min(mostBytes, limits.memoryBytes()),
+                    filter);
         }
         Found collected;
         try {

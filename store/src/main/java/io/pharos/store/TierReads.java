@@ -30,14 +30,17 @@ final class TierReads {
      * Fills a result from its next offset on, with messages of one block.
      *
      * @param localMin the queue's first local offset
+     * @param logStart the start of the local log
      */
-    Found read(QueueKey queue, Found found, long localMin, int maxMessages, int maxBytes, TagFilter filter)
+    Found read(
+            QueueKey queue, Found found, long localMin, long logStart, int maxMessages, int maxBytes, TagFilter filter)
             throws IOException {
         RecordFilter byRecord = filter instanceof RecordFilter records ? records : null;
         List<MessageRecord> block = tier.read(queue, found.next());
         long first =
                 block.isEmpty() ? localMin : Math.min(localMin, block.get(0).queueOffset());
         if (first > found.next()) {
+            tier.requireCovers(logStart);
             // The log had lost these messages before their upload. Pop must not take a later one for a leased one.
             return found.as(Found.Status.NO_MATCHED_MESSAGE, first);
         }

@@ -26,10 +26,10 @@ final class TieredStore implements AutoCloseable {
     final Catalog catalog = new Catalog();
     final ObjectStore objects;
     final TierReader reader;
+    final PackReader packs;
 
     private final MessageStore store;
     private final Path directory;
-    private final PackReader packs;
 
     TieredStore(MessageStore store, Path directory, long localBytes) throws IOException {
         this.store = store;

@@ -15,6 +15,7 @@ import io.pharos.store.internal.tier.CorruptPackException;
 import io.pharos.store.internal.tier.Pack;
 import io.pharos.store.internal.tier.PackName;
 import io.pharos.store.internal.tier.PackReader;
+import io.pharos.store.internal.tier.TierReader;
 import io.pharos.testkit.ManualClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -232,6 +233,33 @@ class TieredStoreTest {
             assertThat(store.read("T", 0, 1, 1, 1 << 20, TagFilter.ALL))
                     .extracting(Found::messages, Found::next)
                     .containsExactly(0, 2L);
+        }
+    }
+
+    /** As on a replica that has moved its log to its master's start, and has not installed the master's state yet. */
+    @Test
+    void outdatedCatalogFailsReadsInsteadOfSkippingMessages() throws Exception {
+        try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
+                TieredStore tier = new TieredStore(store, folder, 1)) {
+            store.append(StoreRig.message("T", 0, "listed"), true).get();
+            tier.upload(topic -> 1);
+            Catalog outdated = tier.catalog.copy();
+            for (String topic : List.of("T", "Unlisted", "Filler")) {
+                store.append(StoreRig.message(topic, 0, "x".repeat(25_000)), true)
+                        .get();
+            }
+            tier.upload(topic -> 1);
+            await().until(() -> store.logStart() > 0);
+
+            try (TierReader reader = new TierReader(() -> outdated, tier.packs)) {
+                store.localTier().attach(reader, outdated::uploadedTo, 1);
+                assertThat(store.read("T", 0, 0, 1, 1 << 20, TagFilter.ALL).messages())
+                        .isOne();
+                assertThatThrownBy(() -> store.read("T", 0, 1, 1, 1 << 20, TagFilter.ALL))
+                        .hasMessageContaining("before its commit log starts");
+                assertThatThrownBy(() -> store.read("Unlisted", 0, 0, 1, 1 << 20, TagFilter.ALL))
+                        .hasMessageContaining("before its commit log starts");
+            }
         }
     }
 

@@ -61,6 +61,18 @@ public final class TierReader implements AutoCloseable {
         return extent == null ? Long.MAX_VALUE : extent.first();
     }
 
+    /**
+     * Throws if the catalog may lack uploads from before the local log's start. A replica that copies its master's log again has
+     * the new start before it has the new catalog, and must not report the messages in between as deleted.
+     */
+    public void requireCovers(long logStart) throws IOException {
+        long uploadedTo = catalog.get().uploadedTo();
+        if (uploadedTo > 0 && uploadedTo < logStart) {
+            throw new IOException("this replica's catalog of the second tier ends at offset " + uploadedTo
+                    + ", before its commit log starts at " + logStart + "; retry, or read from the master");
+        }
+    }
+
     /** See {@link Catalog#deletedAt}. */
     public long deletedAt(String topic) {
         return catalog.get().deletedAt(topic);
