@@ -49,6 +49,12 @@ final class Uploader {
     /** How often the window's size was halved. A nearly full disk has space only for a small spool file. */
     private int halvings;
 
+    /** Whether an attempt to capture, write or put a backup has begun and not succeeded. */
+    private boolean backupFailed;
+
+    /** After a failed backup, the due windows before this log offset are uploaded before the next attempt. */
+    private long backupPostponedTo;
+
     /** The spool files that are not stored yet, by key, and the change that commits them. */
     private record Upload(Map<String, Path> files, CatalogChange commit) {}
 
@@ -67,9 +73,13 @@ final class Uploader {
      * @return false if there was nothing to do
      */
     boolean step(boolean now) throws IOException {
+        if (backupFailed && isWindowDue(now)) {
+            postponeBackup();
+        }
         Upload upload = pending;
         if (upload == null) {
-            boolean backupIsDue = captured == null && isBackupDue(now);
+            boolean isPostponed = log.catalog().uploadedTo() < backupPostponedTo && isWindowDue(now);
+            boolean backupIsDue = captured == null && !isPostponed && isBackupDue(now);
             if (captured == null && !backupIsDue && !isWindowDue(now)) {
                 return false;
             }
@@ -78,7 +88,9 @@ final class Uploader {
                         "the tier's catalog has used up the memory budget; raise the heap, or lower a retention");
             }
             Owner.require(context.objects(), log, context.settings());
+            backupFailed = backupIsDue;
             BackupManifest backup = backupIsDue ? capture() : captured;
+            backupFailed = backup != null && log.catalog().uploadedTo() >= backup.offset();
             try {
                 upload = prepare(backup);
             } catch (IOException failure) {
@@ -96,9 +108,19 @@ final class Uploader {
         Directories.delete(context.directory("spool"));
         if (upload.commit instanceof CatalogChange.CommitBackup) {
             captured = null;
+            backupFailed = false;
             Directories.delete(context.directory("backup"));
         }
         return true;
+    }
+
+    /** A backup may be too large for the disk or the bucket. If the windows waited for it, the disk would fill. */
+    private void postponeBackup() throws IOException {
+        pending = null;
+        captured = null;
+        backupFailed = false;
+        backupPostponedTo = local.confirmed();
+        Directories.delete(context.directory("backup"));
     }
 
     private boolean isWindowDue(boolean now) throws IOException {
