@@ -115,7 +115,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 + StorageText.size(result.storedBytes()) + ".",
                         "Start the broker on this directory with tieredStoreUrl=" + url + ".",
                         drill
-                                ? "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers."
+                                ? "This is a drill: the copy writes nothing to the tier. Keep it away from the cluster's name servers and controllers."
                                 : "This store now owns the tier. Start the other replicas with empty directories.")
                 .forEach(text -> line.getOut().println(Terminal.safe(text)));
     }

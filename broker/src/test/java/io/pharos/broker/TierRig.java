@@ -1,10 +1,9 @@
 package io.pharos.broker;
 
-import java.nio.file.Files;
-import io.pharos.base.FileOps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.base.FileOps;
 import io.pharos.broker.tier.internal.Restore;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
@@ -12,6 +11,7 @@ import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
 import io.pharos.store.internal.object.S3Settings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -26,7 +26,6 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,25 +1,26 @@
 package io.pharos.broker;
 
-import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.internal.priority.Priorities;
-import io.pharos.protocol.broker.CreateTopic;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import io.pharos.protocol.route.TopicConfig;
-import io.pharos.protocol.message.MessageProperties;
-import java.util.concurrent.Callable;
-import io.pharos.protocol.broker.PopMessage;
-import io.pharos.protocol.broker.CreateGroup;
-import java.util.List;
-import io.pharos.protocol.broker.GetMinOffset;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.time.Duration;
 
 /** Lite and priority topics whose messages are only in the second tier, have expired, or come from a backup. */
 class TieredTopicTypesTest {
@@ -40,7 +41,9 @@ class TieredTopicTypesTest {
         rig.ok(broker, LiteRig.parent(Map.of("+reserve.time", "10")));
         rig.ok(broker, LiteRig.group());
         Map<String, String> attributes = Map.of("+message.type", "PRIORITY", "+reserve.time", "10");
-        rig.ok(broker, new CreateTopic(new TopicConfig(JOBS, 2, 2, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
+        rig.ok(
+                broker,
+                new CreateTopic(new TopicConfig(JOBS, 2, 2, 6, 0, false, "SINGLE_TAG", attributes), "TBW102", null));
         rig.ok(broker, new CreateGroup(GroupConfig.of("workers")));
     }
 
@@ -98,6 +101,8 @@ class TieredTopicTypesTest {
     }
 
     private long minOffset(String topic, int queueId) throws Exception {
-        return GetMinOffset.Answer.from(rig.ok(broker, new GetMinOffset(topic, queueId)).ext()).offset();
+        return GetMinOffset.Answer.from(
+                        rig.ok(broker, new GetMinOffset(topic, queueId)).ext())
+                .offset();
     }
 }

@@ -7,6 +7,7 @@ import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,8 +40,11 @@ record Owner(Catalog.Identity identity, String broker) {
     }
 
     void write(ObjectStore objects) throws IOException {
-        String text = "store=" + identity.id() + "\ngeneration=" + identity.generation() + "\nbroker=" + broker + "\n";
-        objects.put(KEY, text.getBytes(StandardCharsets.UTF_8));
+        objects.put(KEY, (String.join("\n", lines()) + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<String> lines() {
+        return List.of("store=" + identity.id(), "generation=" + identity.generation(), "broker=" + broker);
     }
 
     /** Claims a prefix without an owner, and throws if another store or broker owns it. */
@@ -60,6 +64,14 @@ record Owner(Catalog.Identity identity, String broker) {
         Catalog.Identity own = catalog.identity();
         if (own != null && (owner == null || owner.equals(new Owner(own, "")))) {
             new Owner(own, broker).write(objects);
+        } else if (own != null
+                && owner != null
+                && owner.broker.isEmpty()
+                && owner.identity.generation() > own.generation()) {
+            throw new IOException(objects.url() + " belongs to another store, which pharos restore has created and no"
+                    + " broker has run yet, so nothing is uploaded or deleted. If that restore lacked --drill by mistake,"
+                    + " delete its directory and replace the object " + KEY + " with the lines "
+                    + new Owner(own, broker).lines());
         } else if (own == null || !new Owner(own, broker).equals(owner)) {
             throw new IOException(objects.url() + " belongs to another store" + describe(owner)
                     + ", so nothing is uploaded or deleted;"
