@@ -9,12 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -135,9 +139,16 @@ final class KafkaSystem implements MessagingSystem {
                     .toCompletionStage()
                     .toCompletableFuture()
                     .join();
+            // The response precedes the creation of the partitions' logs, which this request waits for.
+            Server.pause(Duration.ofSeconds(1));
+            admin.listOffsets(topics.stream()
+                            .flatMap(topic -> IntStream.range(0, QUEUES).mapToObj(id -> new TopicPartition(topic, id)))
+                            .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest())))
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
         }
-        // The response precedes the creation of the partitions' logs.
-        Server.pause(Duration.ofSeconds(1));
     }
 
     @Override
