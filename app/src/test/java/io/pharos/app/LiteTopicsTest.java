@@ -71,6 +71,12 @@ class LiteTopicsTest {
         assertThat(cluster.ok("consume chats -g gateways --lite alice --lite bob --count 2"))
                 .contains("hello", "welcome");
         assertThat(drainStatus()).doesNotContain("chats");
+
+        // No lite group receives a message without a name, so their lag does not show it.
+        cluster.ok("produce chats unnamed");
+        assertThat(drainStatus()).contains("1 messages in no lite topic");
+        assertThat(cluster.ok("consume chats -g archive --count 3")).contains("unnamed");
+        assertThat(drainStatus()).doesNotContain("chats");
     }
 
     private String drainStatus() {

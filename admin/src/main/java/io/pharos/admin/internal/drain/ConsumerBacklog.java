@@ -75,7 +75,7 @@ final class ConsumerBacklog {
                     && LiteTopics.isParent(config)
                     && snapshot.runtime().supportsDrain()
                     && !options.ignoredTopics().contains(topic)
-                    && lite.find(topic, consumers, blockers, warnings);
+                    && lite.find(topic, stored, consumers, blockers, warnings);
             if (options.ignoredTopics().contains(topic)) {
                 warnings.add("ignored: topic " + topic);
             } else if (hasLiteGroups || !consumers.isEmpty()) {

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.drain;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -11,9 +12,10 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
     /**
      * Adds the blockers and warnings of a parent, and returns whether it has a lite group.
      *
+     * @param stored the number of messages in the parent
      * @param consumers the groups of the parent, from which it removes the lite groups
      */
-    boolean find(String topic, Set<String> consumers, List<Blocker> blockers, List<String> warnings) {
+    boolean find(String topic, long stored, Set<String> consumers, List<Blocker> blockers, List<String> warnings) {
         ListLiteTopics.Listing totals;
         try {
             totals = broker.read(new ListLiteTopics(topic, "", 0), ListLiteTopics.Listing::decode);
@@ -35,15 +37,25 @@ record LiteBacklog(BrokerClient broker, DrainOptions options) {
                                 + "', or use --ignore-group " + group.group()));
             }
         }
-        if (!totals.groups().isEmpty() && totals.unread() > 0) {
+        if (totals.groups().isEmpty()) {
+            return false;
+        }
+        // Only a group that is not bound can receive a message without a name. If there is one, its lag counts them.
+        long unnamed = consumers.isEmpty() ? Math.max(0, stored - totals.indexed()) : 0;
+        List<String> causes = new ArrayList<>();
+        if (totals.unread() > 0) {
+            causes.add(totals.unread() + " messages in lite topics that no group reads; subscribe to them");
+        }
+        if (unnamed > 0) {
+            causes.add(unnamed + " messages in no lite topic; consume them with a group that is not bound");
+        }
+        if (!causes.isEmpty()) {
             blockers.add(Blocker.of(
                     Blocker.Kind.UNCONSUMED,
                     "topic " + topic,
-                    totals.unread(),
-                    totals.unread()
-                            + " messages in lite topics that no group reads; subscribe to them, or use --ignore-topic "
-                            + topic));
+                    totals.unread() + unnamed,
+                    String.join(", and ", causes) + ", or use --ignore-topic " + topic));
         }
-        return !totals.groups().isEmpty();
+        return true;
     }
 }

@@ -74,6 +74,8 @@ final class LiteCensus {
             totals.add(new ListLiteTopics.Group(
                     name, lag[0], group.leased(), group.subscribers.clients().size(), group.subscribers.size()));
         });
-        return new ListLiteTopics.Listing(parent.names.size(), unread, totals, listed.toList());
+        LiteIndex index = parent.index;
+        long indexed = index == null ? 0 : index.end() - index.first();
+        return new ListLiteTopics.Listing(parent.names.size(), unread, indexed, totals, listed.toList());
     }
 }

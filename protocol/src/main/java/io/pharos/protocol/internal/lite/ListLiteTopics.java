@@ -41,13 +41,19 @@ public record ListLiteTopics(String topic, String prefix, int limit) implements 
     /** A group that is bound to the parent. Its lag counts the names that it has read or subscribed to. */
     public record Group(String group, long lag, long unacknowledged, long clients, long subscriptions) {}
 
-    /** {@code unread} counts the messages of the names that no group has read or subscribed to. */
-    public record Listing(long total, long unread, List<Group> groups, List<Name> names) {
+    /**
+     * The lite topics of a parent on one broker.
+     *
+     * @param unread the messages of the names that no group has read or subscribed to
+     * @param indexed the stored messages of the parent that were sent to a name, even if that has expired
+     */
+    public record Listing(long total, long unread, long indexed, List<Group> groups, List<Name> names) {
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
                 json.writeNumberField("total", total);
                 json.writeNumberField("unread", unread);
+                json.writeNumberField("indexed", indexed);
                 json.writeArrayFieldStart("groups");
                 for (Group group : groups) {
                     json.writeStartObject();
@@ -95,7 +101,8 @@ public record ListLiteTopics(String topic, String prefix, int limit) implements 
                         default -> totals.put(member, value);
                     }
                 });
-                return new Listing(totals.number("total"), totals.number("unread"), groups, names);
+                return new Listing(
+                        totals.number("total"), totals.number("unread"), totals.number("indexed"), groups, names);
             });
         }
     }
