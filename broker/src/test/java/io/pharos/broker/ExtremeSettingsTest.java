@@ -30,10 +30,11 @@ class ExtremeSettingsTest {
     }
 
     @Test
-    void aBrokerAnswersWithEachNumberAtItsLargest() throws Exception {
+    void aBrokerAnswersWithEachNumberAtItsLargest(@TempDir Path bucket) throws Exception {
         List<String> settings = all("largest");
         // Those that another one bounds.
         settings.addAll(List.of("probeAfterMillis", "3599000", "maxHashSlotNum", "1"));
+        settings.addAll(List.of("tieredStoreUrl", bucket.toUri().toString()));
         answersWith(settings);
     }
 

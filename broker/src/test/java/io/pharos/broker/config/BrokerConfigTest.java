@@ -162,6 +162,11 @@ class BrokerConfigTest {
                         storeType=default
                         stuckQueueSeconds=60
                         syncFlushTimeout=5000
+                        tieredBackup=false
+                        tieredLocalBytes=0
+                        tieredS3SdkDefaults=false
+                        tieredS3VirtualHosted=false
+                        tieredWindowSeconds=900
                         timerMaxDelaySec=259200
                         timerStopDequeue=false
                         timerWheelEnable=true

@@ -20,6 +20,7 @@ import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.RecallMessageRequest;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.Message;
 import io.grpc.Channel;
@@ -51,6 +52,9 @@ class PipelineTest {
             Map.entry(
                     "QueryAssignment",
                     QueryAssignmentRequest.newBuilder().setTopic(TOPIC).setGroup(GROUP)),
+            Map.entry(
+                    "SyncLiteSubscription",
+                    SyncLiteSubscriptionRequest.newBuilder().setTopic(TOPIC).setGroup(GROUP)),
             Map.entry("Heartbeat", HeartbeatRequest.newBuilder()),
             Map.entry("NotifyClientTermination", NotifyClientTerminationRequest.newBuilder()),
             Map.entry("Telemetry", GrpcRig.producerSettings()),
