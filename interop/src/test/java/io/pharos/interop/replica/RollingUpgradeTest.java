@@ -249,7 +249,7 @@ class RollingUpgradeTest {
     }
 
     private String run(String command) throws IOException {
-        ChildJvm child = lab.pharos((command + " -n " + routes).split(" ", -1));
+        ChildJvm child = lab.pharos((command + " --timeout=30s -n " + routes).split(" ", -1));
         Inspector.eventually(command).until(() -> !child.isAlive());
         return output(child);
     }
