@@ -75,8 +75,8 @@ public final class Elector {
         leaderSinceNanos = clock.monotonicNanos();
         tickNanos = leaderSinceNanos;
         if (leading) {
-            // A master may have died together with the previous leader.
-            store.all().forEach(group -> group.syncStateSet().forEach(member -> probe(group.name(), member)));
+            // A master may have died together with the previous leader, which also knew which other replicas are dead.
+            store.all().forEach(group -> group.members().forEach(member -> probe(group.name(), member)));
         }
     }
 
