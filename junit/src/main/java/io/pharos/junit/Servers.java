@@ -87,6 +87,7 @@ final class Servers implements AutoCloseable {
                     "pharos-junit", RemotingClientConfig.DEFAULT, Clock.system(), keep(new EventLoop("pharos-junit"))));
             client = keep(PharosClient.builder(nameServer.address())
                     .name("pharos-junit")
+                    .requestTimeout(TIMEOUT)
                     .connect());
             awaitRoute("SELF_TEST_TOPIC", 1);
         } catch (IOException | InvalidConfig | RuntimeException failure) {
