@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.CleanUp;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,7 @@ class DiskFaultsTest {
         rig.start(1);
         rig.awaitMessagesEverywhere(sent);
         rig.awaitOutput("broker elect b --replica 3", "is the master of b");
+        assertThat(rig.awaitHealthy()).isEqualTo(3);
         sent.addAll(rig.send(3, "after", 1, 10));
         rig.awaitMessagesEverywhere(sent);
     }
@@ -74,7 +76,7 @@ class DiskFaultsTest {
 
         rig.start(2);
 
-        rig.awaitOutput("broker elect b --force --yes", "Replica 2 at");
+        rig.forceElection("", 2);
         rig.awaitMessagesEverywhere(sent);
     }
 
@@ -94,7 +96,7 @@ class DiskFaultsTest {
                 "lacks unexpired messages: its log starts at offset 1048576, that of replica 2 at 0");
         assertThat(rig.run("cluster"))
                 .contains("LOG-EPOCH LOG-START LOG-END", " 1048576 " + rig.info(1, "commitLogMaxOffset"));
-        assertThat(rig.run("broker elect b --replica 1")).contains("lacks data that the master has");
+        rig.awaitOutput("broker elect b --replica 1", "lacks data that the master has");
 
         rig.start(3);
 
@@ -142,7 +144,8 @@ class DiskFaultsTest {
         rig.start(2, slave);
 
         rig.awaitMessagesEverywhere(List.of("expired4", "expired5", "new0"));
-        await().until(() -> {
+        // The walk fails if a file is deleted under it.
+        await().ignoreException(UncheckedIOException.class).until(() -> {
             try (Stream<Path> files = Files.walk(rig.directory(2).resolve("commitlog-displaced"))) {
                 return files.noneMatch(Files::isRegularFile);
             }
@@ -221,7 +224,8 @@ class DiskFaultsTest {
 
         assertThat(rig.awaitHealthy()).isEqualTo(2);
         rig.awaitOutput("broker elect b --replica 1", "is the master of b");
-        assertThat(rig.info(1, "timerCongestNum")).isEqualTo("4");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.info(1, "timerCongestNum")).isEqualTo("4"));
     }
 
     private static void flip(Path path, long position) throws IOException {

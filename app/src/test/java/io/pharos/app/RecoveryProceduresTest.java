@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -45,13 +46,13 @@ class RecoveryProceduresTest {
         rig.crash(1, 3);
 
         rig.start(2);
-        rig.awaitOutput("broker elect b --force --yes", "Replica 1 is down and was in sync", "Replica 2 at");
+        rig.forceElection("", 2, "Replica 1 is down and was in sync");
         rig.start(1);
         rig.awaitHealthy();
         rig.awaitOutput("broker elect b --replica 1", "is the master of b");
 
         rig.awaitMessagesEverywhere(sent);
-        assertThat(rig.info(1, "timerCongestNum")).isEqualTo("20");
+        await().untilAsserted(() -> assertThat(rig.info(1, "timerCongestNum")).isEqualTo("20"));
     }
 
     @Test
@@ -64,7 +65,7 @@ class RecoveryProceduresTest {
         rig.send(1, "superseded", 1, 99_000);
         rig.crash(1);
         rig.start(2);
-        rig.awaitOutput("broker elect b --force --yes", "Replica 2 at");
+        rig.forceElection("", 2);
         rig.start(3);
         rig.awaitHealthy();
         sent.addAll(rig.send(2, "small", 20, 10));
@@ -75,12 +76,12 @@ class RecoveryProceduresTest {
         rig.start(3);
 
         rig.awaitOutput("doctor", "run 'pharos broker elect b --force'");
-        assertThat(rig.run("broker elect b --force --dry-run"))
-                .contains("Replica 3 would become the master", "Replica 2 is down and was in sync")
-                .containsPattern("Replica 1 truncates 99\\d{3} bytes .* a later master had already replaced");
-        assertThat(rig.run("broker elect b --force --replica 1"))
-                .contains("They may hold acknowledged messages", "add --yes");
-        assertThat(rig.run("broker elect b --force --yes")).contains("Replica 3 at");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run("broker elect b --force --dry-run"))
+                        .contains("Replica 3 would become the master", "Replica 2 is down and was in sync")
+                        .containsPattern("Replica 1 truncates 99\\d{3} bytes .* a later master had already replaced"));
+        rig.awaitOutput("broker elect b --force --replica 1", "They may hold acknowledged messages", "add --yes");
+        rig.forceElection("", 3);
 
         rig.awaitMessagesEverywhere(sent);
     }
@@ -90,8 +91,8 @@ class RecoveryProceduresTest {
         rig = new ReplicaRig(folder, 1);
         rig.startGroup(3);
         List<String> sent = rig.send(1, "m", 3, 10);
-        assertThat(rig.run("replica remove b 3")).contains("is running or in the sync state set");
-        assertThat(rig.run("replica remove b 9")).contains("has no replica 9");
+        rig.awaitOutput("replica remove b 3", "is running or in the sync state set");
+        rig.awaitOutput("replica remove b 9", "has no replica 9");
         rig.stop(3);
 
         rig.start(4);
@@ -99,7 +100,10 @@ class RecoveryProceduresTest {
         rig.awaitMessagesEverywhere(sent);
         rig.awaitOutput("doctor", "pharos replica remove b 3");
         rig.awaitOutput("replica remove b 3", "Removed replica 3 of b");
-        assertThat(rig.run("cluster")).doesNotContain("DOWN");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run("cluster"))
+                        .contains(rig.broker(4).ref().address())
+                        .doesNotContain("DOWN"));
     }
 
     @Test
@@ -109,13 +113,16 @@ class RecoveryProceduresTest {
             rig.start(machine, "controllerAddr=" + rig.controller(1));
         }
         rig.awaitHealthy();
-        assertThat(rig.run("cluster")).contains(rig.controller(1), rig.controller(2), rig.controller(3));
+        rig.awaitOutput("cluster", rig.controller(1), rig.controller(2), rig.controller(3));
 
         rig.stopNameServer(1);
 
         rig.awaitOutput("broker elect b --replica 2", "Replica 2 at");
         assertThat(rig.awaitHealthy()).isEqualTo(2);
-        assertThat(rig.run("doctor")).contains(rig.controller(1)).doesNotContain("no controller is the leader");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run("doctor"))
+                        .contains(rig.controller(1))
+                        .doesNotContain("no controller is the leader"));
     }
 
     @Test
@@ -130,7 +137,7 @@ class RecoveryProceduresTest {
         rig.awaitOutput("broker elect b --force --yes", "no running replica has any data");
         assertThatThrownBy(() -> rig.send(2, "refused", 1, 10)).hasMessageContaining("no master");
         rig.start(1);
-        rig.awaitOutput("broker elect b --force --yes", "The controller has lost its state", "Replica 3 at");
+        rig.forceElection("", 3, "The controller has lost its state");
         rig.awaitMessagesEverywhere(sent);
         assertThat(rig.awaitHealthy()).isEqualTo(1);
     }
@@ -147,9 +154,9 @@ class RecoveryProceduresTest {
         rig.start(1);
 
         rig.awaitOutput("doctor", "may hold the only copy");
-        assertThat(rig.run("broker elect b --force --yes")).contains("replica 3 has the best log of the oldest one");
-        assertThat(rig.run("broker elect b --force --yes --replica 3"))
-                .contains("has an unrelated log", "Replica 3 at");
+        rig.awaitOutput("broker elect b --force --dry-run", "replica 3 has the best log of the oldest one");
+        rig.awaitOutput("broker elect b --force --yes", "replica 3 has the best log of the oldest one");
+        rig.forceElection(" --replica 3", 3, "has an unrelated log");
         rig.awaitMessagesEverywhere(sent);
         assertThat(rig.directory(2).resolve("commitlog-displaced")).isNotEmptyDirectory();
     }
@@ -183,8 +190,8 @@ class RecoveryProceduresTest {
                 "broker elect b --force --dry-run",
                 rig.broker(1).ref().address(),
                 rig.broker(2).ref().address());
-        assertThat(rig.run("broker elect b --force --yes"))
-                .contains(" at " + rig.broker(1).ref().address() + " is the master");
+        rig.awaitOutput(
+                "broker elect b --force --yes", " at " + rig.broker(1).ref().address() + " is the master");
 
         rig.awaitOutput("broker elect b", " at " + rig.broker(2).ref().address() + " is the master");
         rig.awaitHealthy();

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -114,7 +115,11 @@ final class ReplicaRig implements AutoCloseable {
     }
 
     void stopNameServers() {
-        nameServers.values().forEach(NameServer::close);
+        // A controller takes seconds to close, most of them waiting.
+        nameServers.values().stream()
+                .map(server -> CompletableFuture.runAsync(server::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
         nameServers.clear();
     }
 
@@ -297,9 +302,23 @@ final class ReplicaRig implements AutoCloseable {
         return result.out() + result.err();
     }
 
-    /** Runs a command until its output has these texts. */
+    /**
+     * Runs a command until its output has these texts. Use it for every command that needs the controllers' leader, because even
+     * a single controller steps down after a pause of one second.
+     */
     void awaitOutput(String line, String... texts) {
-        await().untilAsserted(() -> assertThat(run(line)).contains(texts));
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(run(line)).contains(texts));
+    }
+
+    /** Forces an election once its preview chooses this replica and has these texts. A new leader may not know all replicas yet. */
+    void forceElection(String options, int replica, String... preview) {
+        String line = "broker elect b --force" + options;
+        awaitOutput(
+                line + " --dry-run",
+                Stream.concat(Stream.of(preview), Stream.of("Replica " + replica + " would become the master"))
+                        .toArray(String[]::new));
+        awaitOutput(line + " --yes", "Replica " + replica + " at");
     }
 
     @Override

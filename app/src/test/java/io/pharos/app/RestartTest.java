@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -68,7 +69,9 @@ class RestartTest {
                 IntStream.rangeClosed(1, 3).filter(machine -> machine != master).toArray();
         List<String> sent = rig.send(master, "m", 3, 10);
         String restart = "restart --credentials " + admin + " --exec " + hook.command();
-        assertThat(rig.run(restart + " --dry-run")).containsSubsequence("nameserver", "slave", "master");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run(restart + " --dry-run"))
+                        .containsSubsequence("nameserver", "slave", "slave", "master"));
         assertThat(RestartStatus.read(rig.admin())).isEmpty();
 
         assertThat(run(restart, (role, address) -> {
@@ -155,9 +158,10 @@ class RestartTest {
                 .contains("moved the master of b", "removed replica 1 of b");
         sent.addAll(rig.send(rig.awaitHealthy(), "after", 1, 10));
         rig.awaitMessagesEverywhere(sent);
-        assertThat(rig.run("cluster" + there))
-                .contains(address(3), address(4))
-                .doesNotContain(address(1), rig.controller(1));
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run("cluster" + there))
+                        .contains(address(3), address(4))
+                        .doesNotContain(address(1), rig.controller(1)));
     }
 
     private void awaitDetail(String text) {

@@ -8,7 +8,6 @@ import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -71,12 +70,8 @@ class DeferredFailoverTest {
     }
 
     private void elect(Broker broker, long id) {
-        await().until(() -> group.rig
-                        .asking(group.controller(), new ElectMaster("b", id, false))
-                        .get()
-                        .code()
-                == 0);
-        await().until(() -> "master".equals(group.info(broker).get("pharosRole")));
+        group.elect(id, false);
+        group.awaitServing(broker);
     }
 
     @Test

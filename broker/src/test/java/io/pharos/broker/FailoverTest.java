@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -120,8 +121,8 @@ class FailoverTest {
         assertThat(lock(first, false, "owner", 0, 1)).containsExactly(0, 1);
         assertThat(lock(first, true, "owner", 1)).isEmpty();
 
-        assertThat(elect(2, false).code()).isZero();
-        await().until(() -> isMaster(second));
+        group.elect(2, false);
+        group.awaitServing(second);
         assertThat(lock(second, false, "rival", 0, 1)).containsExactly(1);
         assertThat(lock(second, false, "owner", 0, 1)).containsExactly(0);
         assertThat(lock(second, true, "owner", 0)).isEmpty();
@@ -129,8 +130,8 @@ class FailoverTest {
         first.close();
         Broker restarted = group.start(1);
         group.awaitCaughtUp(second, restarted);
-        await().until(() -> elect(1, false).code() == 0);
-        await().until(() -> isMaster(restarted));
+        group.elect(1, false);
+        group.awaitServing(restarted);
         assertThat(lock(restarted, false, "third", 0, 1)).containsExactly(0);
     }
 
@@ -181,7 +182,8 @@ class FailoverTest {
 
         group.startNameServer();
 
-        await().until(() -> elect(2, false).code() == 0);
+        group.elect(2, false);
+        group.awaitServing(replicas.get(1));
         assertThat(group.send(replicas.get(1), "after").code()).isZero();
         assertThat(group.bodies(replicas.get(1))).containsExactly("without", "relayed", "after");
     }
@@ -214,8 +216,10 @@ class FailoverTest {
         Broker stale = group.start(2, "minInSyncReplicas", "1");
         await().until(() -> group.info(stale).get("pharosReplicaId").equals("2"));
 
-        assertThat(elect(2, false).remark()).contains("may lack acknowledged messages", "--force");
-        assertThat(elect(2, true).code()).isZero();
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() ->
+                        assertThat(elect(2, false).remark()).contains("may lack acknowledged messages", "--force"));
+        group.elect(2, true);
         group.sendUntilStored(stale, "new");
 
         Broker former = group.start(1, "minInSyncReplicas", "1");
@@ -287,7 +291,7 @@ class FailoverTest {
 
         List<Broker> replicas = replicas(2);
 
-        assertThat(elect(2, false).code()).isZero();
+        group.elect(2, false);
         group.sendUntilStored(replicas.get(1), "new");
         assertThat(group.bodies(replicas.get(1))).containsExactly("old", "new");
     }

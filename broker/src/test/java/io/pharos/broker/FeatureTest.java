@@ -10,7 +10,6 @@ import io.pharos.broker.request.internal.Stage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.remoting.Handler;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -70,11 +69,7 @@ class FeatureTest {
         Broker empty = group.start(3);
         await().until(() -> note(empty).equals("first") && group.problem(empty).isEmpty());
         assertThat(GroupRig.page(empty, "/metrics")).containsPattern("pharos_note_length.* 5.0");
-        assertThat(group.rig
-                        .asking(group.controller(), new ElectMaster("b", 2, false))
-                        .get()
-                        .code())
-                .isZero();
+        group.elect(2, false);
         await().until(() -> group.rig
                         .ask(replicas.get(1), new NoteFeature.SetNote("second"))
                         .code()

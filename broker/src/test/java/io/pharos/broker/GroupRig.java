@@ -13,6 +13,7 @@ import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -136,6 +137,22 @@ final class GroupRig implements AutoCloseable {
         return StandardCharsets.UTF_8
                 .decode(rig.ask(broker, new GetBrokerHaStatus()).body())
                 .toString();
+    }
+
+    /** Repeats the request, because the controller steps down after a pause of one second. */
+    void elect(long id, boolean force) {
+        await().pollDelay(Duration.ZERO).untilAsserted(() -> {
+            Command response =
+                    rig.asking(controller(), new ElectMaster("b", id, force)).get();
+            assertThat(response.code()).as(response.remark()).isZero();
+        });
+    }
+
+    /** A new master holds requests for only 2.5 s while it starts its services. */
+    void awaitServing(Broker master) {
+        await().untilAsserted(() -> assertThat(info(master))
+                .containsEntry("pharosRole", "master")
+                .doesNotContainKey("pharosReplicationProblem"));
     }
 
     void awaitSlaves(Broker master, int count) {

@@ -1,7 +1,6 @@
 package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -9,7 +8,6 @@ import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.message.Records;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,12 +47,8 @@ class PopFailoverTest {
         Map<String, AckMessage> late = pop(first);
         ok(first, late.get("acknowledged"));
 
-        await().until(() -> group.rig
-                        .asking(group.controller(), new ElectMaster("b", 2, false))
-                        .get()
-                        .code()
-                == 0);
-        await().until(() -> "master".equals(group.info(second).get("pharosRole")));
+        group.elect(2, false);
+        group.awaitServing(second);
 
         assertThat(pop(second)).isEmpty();
         ok(second, new ChangeInvisibleTime(early, 60_000, false));

@@ -18,6 +18,7 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -107,7 +108,8 @@ class ReplicaStateTest {
 
         Broker third = group.start(3);
         group.awaitSlaves(second, 2);
-        assertThat(config(third)).contains("fileReservedTime=720", "brokerPermission=4");
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(config(third)).contains("fileReservedTime=720", "brokerPermission=4"));
         third.close();
         group.awaitSlaves(second, 1);
         assertThat(set(first, "brokerPermission=6\nautoCreateTopicEnable=false").code())
@@ -164,7 +166,9 @@ class ReplicaStateTest {
         network.resume(false);
         await().untilAsserted(
                         () -> assertThat(group.offset(second, "consumers")).isEqualTo(2));
-        assertThat(group.offset(first, "consumers")).isEqualTo(2);
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> assertThat(group.offset(first, "consumers")).isEqualTo(2));
     }
 
     @Test

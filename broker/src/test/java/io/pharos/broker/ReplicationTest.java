@@ -125,7 +125,7 @@ class ReplicationTest {
         fill(first, 4);
         group.bodies(first);
         ok(first, new UpdateConsumerOffset("consumers", "T", 0, 1));
-        group.awaitSlaves(first, 1);
+        group.awaitCaughtUp(first, slave);
         first.close();
         assertThat(group.bodies(slave)).hasSize(4);
         ok(slave, new UpdateConsumerOffset("consumers", "T", 0, 3));
@@ -135,7 +135,9 @@ class ReplicationTest {
         Broker master = group.start(0);
 
         await().until(() -> group.offset(master, "consumers") == 3);
-        assertThat(group.offset(again, "consumers")).isEqualTo(3);
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> assertThat(group.offset(again, "consumers")).isEqualTo(3));
     }
 
     @Test
