@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -230,10 +231,24 @@ class AccessTest {
                     Duration.ofSeconds(20),
                     () -> assertThat(new ApiClient(open).send("GET", "/", "").statusCode())
                             .isEqualTo(200));
+            // Their handlers hold permits and write audit lines, which the next test must not meet.
+            for (Socket socket : stalled) {
+                awaitEnd(socket);
+            }
         } finally {
             for (Socket socket : stalled) {
                 socket.close();
             }
+        }
+    }
+
+    private static void awaitEnd(Socket request) throws IOException {
+        try {
+            request.setSoTimeout((int) TestCluster.TIMEOUT.toMillis());
+            request.shutdownOutput();
+            request.getInputStream().readAllBytes();
+        } catch (SocketException refused) {
+            // The console has responded without reading the body.
         }
     }
 
