@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.app.internal.cli.Environment;
 import io.pharos.client.internal.BodyCodec;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.AckMessage;
@@ -20,6 +21,7 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.testkit.TestCertificate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -239,7 +241,10 @@ class AdminCommandsTest {
 
     @Test
     void completionKnowsVerbsAndOptions() {
-        assertThat(cluster.run("completion").out()).contains("copy-metadata", "--ignore-group", "complete -F");
+        Environment offline = new Environment(Map.of(), InputStream.nullInputStream(), false, false);
+
+        assertThat(TestCluster.run(offline, "completion").out())
+                .contains("copy-metadata", "--ignore-group", "complete -F");
     }
 
     @ParameterizedTest

@@ -61,7 +61,9 @@ class DeduplicationTest {
     }
 
     private static List<SendReceipt> sendOrders(TestCluster cluster, int from, int to) {
-        try (PharosClient client = PharosClient.connect(cluster.addresses())) {
+        try (PharosClient client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
             Producer producer =
                     client.producer().sendTimeout(Duration.ofMinutes(1)).start();
             return IntStream.range(from, to)

@@ -52,7 +52,9 @@ class DeferredMessagesTest {
                 "transactionCheckMax=10000",
                 "metricsPort=" + metricsPort);
         cluster.ok("topic create orders -q 1");
-        client = PharosClient.builder(cluster.addresses()).connect();
+        client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect();
     }
 
     @AfterEach

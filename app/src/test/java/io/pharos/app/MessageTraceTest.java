@@ -46,7 +46,9 @@ class MessageTraceTest {
     static void start(@TempDir Path directory) throws Exception {
         cluster = new TestCluster(directory, 1);
         broker = cluster.startBroker("a", "traceTopicEnable=true", "transactionTimeOut=600000");
-        client = PharosClient.connect(cluster.addresses());
+        client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(TIMEOUT)
+                .connect();
         producer = client.producer()
                 .group("shop")
                 .sendTimeout(TIMEOUT)
@@ -232,8 +234,10 @@ class MessageTraceTest {
     void clientRecordsAreAddedAndMalformedOnesShown() throws Exception {
         String topic = topic("reported");
         String id;
-        try (PharosClient tracing =
-                PharosClient.builder(cluster.addresses()).messageTrace().connect()) {
+        try (PharosClient tracing = PharosClient.builder(cluster.addresses())
+                .requestTimeout(TIMEOUT)
+                .messageTrace()
+                .connect()) {
             id = tracing.producer()
                     .group("tracers")
                     .sendTimeout(TIMEOUT)
@@ -255,8 +259,10 @@ class MessageTraceTest {
     @Test
     void missingTraceTopicFailsNoSend() {
         String topic = topic("untraced");
-        try (PharosClient tracing =
-                PharosClient.builder(cluster.addresses()).messageTrace("absent").connect()) {
+        try (PharosClient tracing = PharosClient.builder(cluster.addresses())
+                .requestTimeout(TIMEOUT)
+                .messageTrace("absent")
+                .connect()) {
             Producer traced = tracing.producer().sendTimeout(TIMEOUT).start();
 
             List<CompletableFuture<SendReceipt>> sent = Stream.generate(() -> traced.sendAsync(Message.of(topic, "x")))

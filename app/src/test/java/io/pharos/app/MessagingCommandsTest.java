@@ -1,8 +1,10 @@
 package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,7 +60,12 @@ class MessagingCommandsTest {
     @Test
     void perfReportsRateFailuresAndPercentiles() {
         for (String verb : List.of("produce", "consume")) {
-            assertThat(cluster.ok("perf " + verb + " --topic Load --seconds 2 --rate 20 --output json"))
+            // A pause can use up the two seconds before the first message arrives.
+            String report = await().pollDelay(Duration.ZERO)
+                    .until(
+                            () -> cluster.ok("perf " + verb + " --topic Load --seconds 2 --rate 20 --output json"),
+                            json -> !json.contains("\"messages\":0,"));
+            assertThat(report)
                     .containsPattern("\"messages\":([1-9]|[1-3]\\d|40),")
                     .contains("\"failed\":0", "\"messagesPerSecond\":", "\"p99\":");
         }

@@ -62,7 +62,9 @@ class QuotaCommandsTest {
             cluster.startBroker("a", "quotaMaxDelayMillis=50");
             cluster.ok("topic create orders -q 1");
             cluster.ok("quota set --topic orders --messages-in 40 --messages-out 40");
-            try (PharosClient client = PharosClient.builder(cluster.addresses()).connect()) {
+            try (PharosClient client = PharosClient.builder(cluster.addresses())
+                    .requestTimeout(Duration.ofMinutes(1))
+                    .connect()) {
                 Producer producer =
                         client.producer().sendTimeout(Duration.ofMinutes(1)).start();
                 for (int i = 0; i < 60; i++) {

@@ -74,10 +74,10 @@ class StorageCommandsTest {
             assertThat(cluster.ok("storage status -t clicks")).contains("a clicks 3d", "b clicks 3d");
             assertThat(cluster.ok("storage status -t orders")).contains("b orders 12h");
 
-            assertThat(cluster.runOnTerminal("topic update clicks --retention 6h --timeout 1m", "n\n")
+            assertThat(cluster.runOnTerminal("topic update clicks --retention 6h", "n\n")
                             .err())
                     .contains("nothing was changed");
-            assertThat(cluster.runOnTerminal("topic update clicks --retention 6h --timeout 1m", "y\n")
+            assertThat(cluster.runOnTerminal("topic update clicks --retention 6h", "y\n")
                             .code())
                     .isZero();
             assertThat(cluster.ok("storage status -t clicks")).contains("a clicks 6h", "b clicks 6h");

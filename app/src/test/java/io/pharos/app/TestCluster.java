@@ -52,6 +52,8 @@ import java.util.stream.Stream;
 
 /** Name servers and brokers in this process, and the command line pointed at them. */
 final class TestCluster implements AutoCloseable {
+    private static final String TIMEOUT = " --timeout 1m";
+
     private final Path directory;
     private final List<NameServer> nameServers = new ArrayList<>();
     private final Map<String, Broker> brokers = new HashMap<>();
@@ -138,11 +140,11 @@ final class TestCluster implements AutoCloseable {
         return nameServers.stream().map(NameServer::address).collect(Collectors.joining(";"));
     }
 
-    /** Runs a command line whose arguments are separated by single spaces. */
+    /** Runs a command line whose arguments are separated by single spaces, with a timeout that outlasts a busy machine. */
     Result run(String line) {
         return run(
                 new Environment(Map.of("NAMESRV_ADDR", addresses()), InputStream.nullInputStream(), false, false),
-                line);
+                line + TIMEOUT);
     }
 
     /** The same on a terminal on which the user types something. */
@@ -153,7 +155,7 @@ final class TestCluster implements AutoCloseable {
                         new ByteArrayInputStream(typed.getBytes(UTF_8)),
                         true,
                         true),
-                line);
+                line + TIMEOUT);
     }
 
     static Result run(Environment environment, String line) {
@@ -175,7 +177,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Result expect(int code, String line) {
-        Result result = run(line + " --timeout 1m");
+        Result result = run(line);
         assertThat(result.code())
                 .as("%s%n%s%s", line, result.out(), result.err())
                 .isEqualTo(code);

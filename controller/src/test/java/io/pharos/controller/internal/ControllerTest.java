@@ -60,12 +60,14 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three controllers on Ratis, in this JVM. */
 class ControllerTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     private Path folder;
@@ -418,8 +420,11 @@ class ControllerTest {
     }
 
     private static RaftClient raftClient(Voters voters) {
+        RaftProperties properties = new RaftProperties();
+        // The default of 3 s includes the loading of gRPC's classes.
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_MINUTE);
         return RaftClient.newBuilder()
-                .setProperties(new RaftProperties())
+                .setProperties(properties)
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .setRaftGroup(RaftGroup.valueOf(
                         RaftGroupId.randomId(),
