@@ -1,5 +1,22 @@
 package io.pharos.bench;
 
+import apache.rocketmq.v2.Status;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.ClientType;
@@ -40,17 +57,29 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Sends 1 KiB messages at a fixed rate over gRPC, receives them with long polls, and acknowledges each. */
-final class GrpcWorkload {
+/** Sends 1 KiB messages over gRPC, receives them with long polls, checks them, and acknowledges each. */
+final class GrpcWorkload implements Closeable {
     static final String TOPIC = "Grpc";
+    static final String GROUP = "grpc";
+    static final GrpcHeaders.User USER = new GrpcHeaders.User("team", "team-secret");
 
     private static final int NAMES_PER_CLIENT = 1_000;
     private static final int RECEIVERS = 4;
+    private static final int SECURED_CONNECTIONS = 4;
     private static final int MAX_UNFINISHED = 500;
     private static final int BODY_BYTES = 1_024;
 
-    private final ManagedChannel channel;
-    private final MessagingServiceGrpc.MessagingServiceStub api;
+    /** Not measured. A server that was suspended catches up with its timers meanwhile. */
+    private static final int LEAD_IN_SECONDS = 2;
+
+    /** A body is the time at which its send was due, and then these bytes. */
+    private static final ByteString PAYLOAD = randomBytes(BODY_BYTES - Long.BYTES);
+
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("generator", true), NioIoHandler.newFactory());
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<MessagingServiceGrpc.MessagingServiceStub> clients = new ArrayList<>();
+    private final boolean secured;
 
     /** How many lite topics the messages are spread over; 0 for an ordinary topic. */
     private final int names;
@@ -60,90 +89,156 @@ final class GrpcWorkload {
     private final List<Long> serverPids;
     private final Recorder latencies = new Recorder(3);
     private final Semaphore window = new Semaphore(MAX_UNFINISHED);
+    private final Set<String> undelivered = ConcurrentHashMap.newKeySet();
+    private final AtomicLong messageIds = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private volatile String lastFailure = "";
     private volatile boolean running = true;
 
-    GrpcWorkload(int port, List<Long> serverPids, int names) {
+    /** Whether each finished message is replaced by a new one at once. */
+    private volatile boolean closedLoop;
+
+    /** {@code secured} selects four TLS connections and signed calls, instead of one plain connection. */
+    GrpcWorkload(int port, List<Long> serverPids, int names, boolean secured) throws IOException {
         this.names = names;
+        this.secured = secured;
         topic = Resource.newBuilder()
                 .setName(names == 0 ? TOPIC : LiteWorkloads.TOPIC)
                 .build();
         group = Resource.newBuilder()
-                .setName(names == 0 ? "grpc" : LiteWorkloads.GROUP)
+                .setName(names == 0 ? GROUP : LiteWorkloads.GROUP)
                 .build();
         this.serverPids = serverPids;
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
-                .usePlaintext()
-                .directExecutor()
-                .build();
-        api = client("bench");
+        for (int i = 0; i < (secured ? SECURED_CONNECTIONS : 1); i++) {
+            channels.add(connect(port));
+            clients.add(client(channels.get(i), "client" + i, secured ? USER : null));
+        }
     }
 
-    private MessagingServiceGrpc.MessagingServiceStub client(String id) {
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), id);
-        headers.put(Metadata.Key.of("x-mq-language", Metadata.ASCII_STRING_MARSHALLER), "JAVA");
-        headers.put(Metadata.Key.of("x-mq-client-version", Metadata.ASCII_STRING_MARSHALLER), "5.2.2");
-        return MessagingServiceGrpc.newStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    private static ByteString randomBytes(int count) {
+        byte[] bytes = new byte[count];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    private ManagedChannel connect(int port) throws IOException {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", port)
+                .eventLoopGroup(loop)
+                .channelType(NioSocketChannel.class)
+                .disableRetry()
+                .directExecutor();
+        if (!secured) {
+            return builder.usePlaintext().build();
+        }
+        // Both servers generate a self-signed certificate.
+        return builder.sslContext(GrpcSslContexts.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .build())
+                .build();
+    }
+
+    private static MessagingServiceGrpc.MessagingServiceStub client(
+            ManagedChannel channel, String id, GrpcHeaders.@Nullable User user) {
+        return MessagingServiceGrpc.newStub(channel).withInterceptors(new GrpcHeaders(id, user));
     }
 
     /** Returns when a server responds to a call. */
-    static void awaitResponse(int port) {
-        ManagedChannel channel = new GrpcWorkload(port, List.of(), 0).channel;
-        var unused = MessagingServiceGrpc.newBlockingStub(channel).heartbeat(HeartbeatRequest.getDefaultInstance());
-        channel.shutdownNow();
+    static void awaitResponse(int port) throws IOException {
+        try (GrpcWorkload workload = new GrpcWorkload(port, List.of(), 0, false)) {
+            var unused = MessagingServiceGrpc.newBlockingStub(workload.channels.get(0))
+                    .heartbeat(HeartbeatRequest.getDefaultInstance());
+        }
     }
 
-    Map<String, Double> run(int rate, int warmUpSeconds, int seconds) throws IOException {
-        try {
-            if (names == 0) {
-                sendSettings(api, ClientType.SIMPLE_CONSUMER);
-                IntStream.range(0, RECEIVERS).forEach(receiver -> receive(api));
-            }
-            for (int first = 0; first < names; first += NAMES_PER_CLIENT) {
-                startLiteConsumer(first, Math.min(names, first + NAMES_PER_CLIENT));
-            }
-            // As fast as the server allows, so that its code is compiled, and then at the rate.
-            sendFor(warmUpSeconds - 2, Integer.MAX_VALUE);
-            long began = System.nanoTime();
-            double fastest = names == 0 ? 0 : sendFor(seconds, Integer.MAX_VALUE) * 1e9 / (System.nanoTime() - began);
-            sendFor(2, rate);
-            latencies.reset();
-            failures.set(0);
-            List<ProcessCost> before = serverPids.stream().map(ProcessCost::of).toList();
-            long sent = sendFor(seconds, rate);
-            long cpuNanos = IntStream.range(0, before.size())
-                    .mapToLong(i -> ProcessCost.of(serverPids.get(i))
-                            .since(before.get(i))
-                            .workNanos())
-                    .sum();
-            Histogram measured = latencies.getIntervalHistogram();
-            if (failures.get() > 0 || measured.getTotalCount() != sent) {
-                throw new IOException(measured.getTotalCount() + " of " + sent + " messages arrived; " + lastFailure);
-            }
-            String label = names == 0 ? "gRPC: " : "gRPC, " + names + " lite topics: ";
-            Map<String, Double> figures = new HashMap<>(Map.of(
-                    label + "CPU us/message",
-                    cpuNanos / 1e3 / sent,
-                    label + "p50 ms",
-                    measured.getValueAtPercentile(50) / 1e6,
-                    label + "p99 ms",
-                    measured.getValueAtPercentile(99) / 1e6));
-            if (names > 0) {
-                figures.put(label + "messages/s", fastest);
-            }
-            return figures;
-        } finally {
-            running = false;
-            channel.shutdownNow();
+    /** Starts the consumers, and then sends as fast as the server allows, so that its code is compiled. */
+    void warmUp(int seconds) throws IOException {
+        if (secured) {
+            requireRefusal(new GrpcHeaders.User(USER.name(), "wrong"), TOPIC);
+            requireRefusal(USER, "TBW102");
         }
+        if (names == 0) {
+            clients.forEach(client -> sendSettings(client, ClientType.SIMPLE_CONSUMER));
+            IntStream.range(0, RECEIVERS).forEach(receiver -> receive(clients.get(receiver % clients.size())));
+        }
+        for (int first = 0; first < names; first += NAMES_PER_CLIENT) {
+            startLiteConsumer(first, Math.min(names, first + NAMES_PER_CLIENT));
+        }
+        saturateFor(seconds);
+    }
+
+    /** Proves that the server checks signatures and rights. */
+    private void requireRefusal(GrpcHeaders.User user, String topicName) throws IOException {
+        Message.Builder message = message(0).setTopic(Resource.newBuilder().setName(topicName));
+        Status status = MessagingServiceGrpc.newBlockingStub(channels.get(0))
+                .withInterceptors(new GrpcHeaders("refused", user))
+                .sendMessage(
+                        SendMessageRequest.newBuilder().addMessages(message).build())
+                .getStatus();
+        if (status.getCode() != Code.UNAUTHORIZED && status.getCode() != Code.FORBIDDEN) {
+            throw new IOException("access control did not refuse a send to " + topicName + ": " + status);
+        }
+    }
+
+    /** Measures CPU and latency at a fixed rate. */
+    Map<String, Double> atRate(int rate, int seconds) throws IOException {
+        sendFor(LEAD_IN_SECONDS, rate);
+        Map<String, Double> figures = measure(() -> sendFor(seconds, rate));
+        figures.remove("messages/s");
+        Histogram measured = latencies.getIntervalHistogram();
+        figures.put("p50 ms", measured.getValueAtPercentile(50) / 1e6);
+        figures.put("p99 ms", measured.getValueAtPercentile(99) / 1e6);
+        return figures;
+    }
+
+    /** Measures CPU and rate with a fixed number of messages between send and acknowledgement. */
+    Map<String, Double> saturated(int seconds) throws IOException {
+        saturateFor(LEAD_IN_SECONDS);
+        return measure(() -> saturateFor(seconds));
+    }
+
+    private interface Load {
+        void run() throws IOException;
+    }
+
+    private Map<String, Double> measure(Load load) throws IOException {
+        latencies.reset();
+        failures.set(0);
+        acknowledged.set(0);
+        long ownPid = ProcessHandle.current().pid();
+        ProcessCost ownBefore = ProcessCost.of(ownPid);
+        List<ProcessCost> before = serverPids.stream().map(ProcessCost::of).toList();
+        long began = System.nanoTime();
+        load.run();
+        double elapsedNanos = (double) (System.nanoTime() - began);
+        List<ProcessCost.Spent> spent = IntStream.range(0, before.size())
+                .mapToObj(i -> ProcessCost.of(serverPids.get(i)).since(before.get(i)))
+                .toList();
+        long count = acknowledged.get();
+        if (failures.get() > 0) {
+            throw new IOException(failures + " calls failed and " + count + " messages arrived: " + lastFailure);
+        }
+        return new HashMap<>(Map.of(
+                "messages/s",
+                count * 1e9 / elapsedNanos,
+                "server CPU us/message",
+                spent.stream().mapToLong(ProcessCost.Spent::workNanos).sum() / 1e3 / count,
+                "server JIT, % of a core",
+                spent.stream().mapToLong(ProcessCost.Spent::compilerNanos).sum() * 100 / elapsedNanos,
+                "generator CPU us/message",
+                ProcessCost.of(ownPid).since(ownBefore).workNanos() / 1e3 / count));
+    }
+
+    @Override
+    public void close() {
+        running = false;
+        channels.forEach(ManagedChannel::shutdownNow);
+        var unused = loop.shutdownGracefully();
     }
 
     /** A push consumer, because Apache RocketMQ 5.5.0 serves no other. It renews its names as the SDKs do. */
     private void startLiteConsumer(int first, int end) throws IOException {
-        MessagingServiceGrpc.MessagingServiceStub consumer = client("bench" + first);
+        MessagingServiceGrpc.MessagingServiceStub consumer = client(channels.get(0), "bench" + first, null);
         sendSettings(consumer, ClientType.LITE_PUSH_CONSUMER);
         SyncLiteSubscriptionRequest request = SyncLiteSubscriptionRequest.newBuilder()
                 .setAction(LiteSubscriptionAction.COMPLETE_ADD)
@@ -190,55 +285,84 @@ final class GrpcWorkload {
         reply.join();
     }
 
-    /** Returns how many were sent, once all are acknowledged. Latency counts from the time at which a send was due. */
-    private long sendFor(int seconds, int rate) throws IOException {
+    /** Returns once all messages are acknowledged. Latency counts from the time at which a send was due. */
+    private void sendFor(int seconds, int rate) throws IOException {
         long began = System.nanoTime();
-        long sent = 0;
-        try {
-            while (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(seconds)) {
-                long due = began + sent++ * 1_000_000_000L / rate;
-                while (due > System.nanoTime()) {
-                    LockSupport.parkNanos(due - System.nanoTime());
-                }
-                acquire(1);
-                send(due);
+        for (long sent = 0; System.nanoTime() - began < TimeUnit.SECONDS.toNanos(seconds); sent++) {
+            long due = began + sent * 1_000_000_000L / rate;
+            while (due > System.nanoTime()) {
+                LockSupport.parkNanos(due - System.nanoTime());
             }
-            acquire(MAX_UNFINISHED);
-        } catch (InterruptedException interrupted) {
-            throw new IOException("interrupted", interrupted);
+            acquire(1);
+            send(due);
         }
+        drain();
+    }
+
+    /** Returns once all messages are acknowledged. */
+    private void saturateFor(int seconds) throws IOException {
+        acquire(MAX_UNFINISHED);
+        closedLoop = true;
+        IntStream.range(0, MAX_UNFINISHED).forEach(slot -> send(System.nanoTime()));
+        Server.pause(Duration.ofSeconds(seconds));
+        closedLoop = false;
+        drain();
+    }
+
+    private void drain() throws IOException {
+        acquire(MAX_UNFINISHED);
         window.release(MAX_UNFINISHED);
-        return sent;
     }
 
-    private void acquire(int permits) throws IOException, InterruptedException {
-        if (!window.tryAcquire(permits, 1, TimeUnit.MINUTES)) {
-            throw new IOException("messages are not acknowledged; " + lastFailure);
+    private void acquire(int permits) throws IOException {
+        if (!Uninterruptibles.tryAcquireUninterruptibly(window, permits, Duration.ofMinutes(1))) {
+            throw new IOException(
+                    "messages are not acknowledged, and " + undelivered.size() + " did not arrive: " + lastFailure);
         }
     }
 
-    private void send(long dueNanos) {
-        Message.Builder message = Message.newBuilder()
-                .setTopic(topic)
-                .setBody(ByteString.copyFrom(ByteBuffer.allocate(BODY_BYTES).putLong(0, dueNanos)));
+    private void finished() {
+        if (closedLoop && running) {
+            send(System.nanoTime());
+        } else {
+            window.release();
+        }
+    }
+
+    private Message.Builder message(long dueNanos) {
+        ByteBuffer body = ByteBuffer.allocate(BODY_BYTES).putLong(dueNanos);
+        PAYLOAD.copyTo(body);
+        Message.Builder message =
+                Message.newBuilder().setTopic(topic).setBody(UnsafeByteOperations.unsafeWrap(body.array()));
         message.getSystemPropertiesBuilder()
                 .setMessageType(MessageType.NORMAL)
-                .setMessageId(Long.toHexString(ThreadLocalRandom.current().nextLong()));
+                .setMessageId(HexFormat.of().toHexDigits(messageIds.incrementAndGet()));
         if (names > 0) {
             message.getSystemPropertiesBuilder()
                     .setMessageType(MessageType.LITE)
                     .setLiteTopic(LiteWorkloads.name(ThreadLocalRandom.current().nextInt(names)));
         }
-        api.sendMessage(
-                SendMessageRequest.newBuilder().addMessages(message).build(),
-                observer(
-                        (SendMessageResponse response) -> {
-                            if (response.getStatus().getCode() != Code.OK) {
-                                failed(response.getStatus().getMessage());
-                                window.release();
-                            }
-                        },
-                        () -> {}));
+        return message;
+    }
+
+    private void send(long dueNanos) {
+        SendMessageRequest request =
+                SendMessageRequest.newBuilder().addMessages(message(dueNanos)).build();
+        String id = request.getMessages(0).getSystemProperties().getMessageId();
+        undelivered.add(id);
+        clients.get(ThreadLocalRandom.current().nextInt(clients.size()))
+                .sendMessage(
+                        request,
+                        observer(
+                                (SendMessageResponse response) -> {
+                                    if (response.getStatus().getCode() != Code.OK) {
+                                        failed(response.getStatus().getMessage());
+                                        if (undelivered.remove(id)) {
+                                            finished();
+                                        }
+                                    }
+                                },
+                                () -> {}));
     }
 
     private void receive(MessagingServiceGrpc.MessagingServiceStub consumer) {
@@ -251,7 +375,8 @@ final class GrpcWorkload {
         request.getInvisibleDurationBuilder().setSeconds(600);
         request.getLongPollingTimeoutBuilder().setSeconds(10);
         if (running) {
-            consumer.withDeadlineAfter(1, TimeUnit.MINUTES)
+            // The deadline outlasts the time for which the server is suspended.
+consumer.withDeadlineAfter(5, TimeUnit.MINUTES)
                     .receiveMessage(
                             request.build(),
                             observer(response -> received(consumer, response), () -> receive(consumer)));
@@ -266,6 +391,13 @@ final class GrpcWorkload {
             return;
         }
         Message message = response.getMessage();
+        if (!undelivered.remove(message.getSystemProperties().getMessageId())) {
+            failed("a message was delivered twice, or after its send had failed");
+            return;
+        }
+        if (!message.getBody().substring(Long.BYTES).equals(PAYLOAD)) {
+            failed("a message arrived with another body");
+        }
         latencies.recordValue(
                 System.nanoTime() - message.getBody().asReadOnlyByteBuffer().getLong());
         AckMessageRequest.Builder ack =
@@ -280,11 +412,7 @@ final class GrpcWorkload {
                 ack.build(),
                 observer(
                         (AckMessageResponse result) -> {
-                            if (result.getStatus().getCode() != Code.OK) {
-                                failed(result.getStatus().getMessage());
-                            }
-                        },
-                        window::release));
+                            if (result.getStatus().getCode() == Code.OK) { acknowledged.incrementAndGet(); } else { failed(result.getStatus().getMessage()); } }, this::finished));
     }
 
     private void failed(String why) {

@@ -1,5 +1,9 @@
 package io.pharos.bench;
 
+import com.google.common.collect.Maps;
+import com.google.common.io.Closer;
+import com.google.common.math.Quantiles;
+import java.util.Collections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,17 +28,24 @@ import picocli.CommandLine.Option;
         showDefaultValues = true,
         description = "Measures pop and gRPC beside Apache RocketMQ and its proxy, and prints a table.")
 public final class PopBenchmark implements Callable<Integer> {
-    private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx2g");
+    static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx2g");
     private static final int STARTS = 5;
+private static final int GRPC_WARM_UP_FACTOR = 4;
 
     enum Work {
         POP,
         GRPC,
-        LITE,
+GRPC_SATURATED,
+LITE,
         LITE_NAMES,
         UNACKNOWLEDGED,
-        START
-    }
+        START }
+
+/** Where the systems are built, and how Apache RocketMQ serves gRPC. */
+record Setup(Path root, ApacheProxy.Mode proxyMode) {
+Server.Launcher launcher(List<String> jvmOptions) {
+return new Server.Launcher(jvmOptions, root.resolve("bench/target/original.classpath"), root.resolve("pharos"));
+}}
 
     @Option(names = "--works", split = ",", description = "what to run")
     private Set<Work> works = EnumSet.complementOf(EnumSet.of(Work.LITE));
@@ -45,8 +56,13 @@ public final class PopBenchmark implements Callable<Integer> {
     @Option(names = "--seconds", description = "of one measurement")
     private int seconds = 10;
 
-    @Option(names = "--warm-up", description = "seconds before it; three times as many for gRPC")
-    private int warmUp = 12;
+    @Option(names = "--warm-up", description = "seconds before it; four times as many for gRPC") private int warmUp = 12;
+
+@Option(names = "--rounds", description = "of grpc and grpc_saturated, in which the systems take turns")
+private int rounds = 3;
+
+@Option(names = "--proxy-mode", description = "of Apache RocketMQ in grpc and grpc_saturated: local or cluster")
+private ApacheProxy.Mode proxyMode = ApacheProxy.Mode.LOCAL;
 
     @Option(names = "--rate", description = "gRPC messages per second")
     private int rate = 1_000;
@@ -63,10 +79,12 @@ public final class PopBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
-    private final Map<String, Map<Server.Kind, Double>> figures = new TreeMap<>();
+    private final Map<String, Map<Server.Kind, List<Double>>> figures = new TreeMap<>();
 
     /** Exits 0 when every message arrived. */
     public static void main(String[] arguments) {
+// Otherwise protobuf formats a warning for each message that the generator parses.
+System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
@@ -77,10 +95,9 @@ public final class PopBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        for (Server.Kind kind : servers) {
-            if (works.contains(Work.POP) || works.contains(Work.GRPC)) {
-                compare(kind);
-            }
+        if (works.contains(Work.GRPC)) { compareGrpc(false); }
+if (works.contains(Work.GRPC_SATURATED)) { compareGrpc(true); }
+for (Server.Kind kind : servers) { if (works.contains(Work.POP)) { comparePop(kind); }
             if (works.contains(Work.LITE)) {
                 compareLite(kind);
             }
@@ -106,23 +123,43 @@ public final class PopBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private void compare(Server.Kind kind) throws IOException {
-        int grpcPort = Server.freePort();
+    /** Each system starts and warms up once, and is suspended while the other one has its turn. */
+    private void compareGrpc(boolean saturated) throws IOException {
+        record Contender(Server.Kind kind, GrpcCluster cluster, GrpcWorkload workload) {}
+        String label = saturated ? "gRPC saturated, TLS and signatures: " : "gRPC at " + rate + "/s: ";
+        try (Closer closer = Closer.create()) {
+            List<Contender> contenders = new ArrayList<>();
+            for (Server.Kind kind : servers) {
+                GrpcCluster cluster = closer.register(new GrpcCluster(kind, new Setup(root, proxyMode), saturated));
+                GrpcWorkload workload =
+                        closer.register(new GrpcWorkload(cluster.grpcPort(), cluster.serverPids(), 0, saturated));
+                workload.warmUp(GRPC_WARM_UP_FACTOR * warmUp);
+                cluster.suspend();
+                contenders.add(new Contender(kind, cluster, workload));
+            }
+            for (int round = 1; round <= rounds; round++) {
+                for (Contender next : contenders) {
+                    next.cluster.resume();
+                    Map<String, Double> values =
+                            saturated ? next.workload.saturated(seconds) : next.workload.atRate(rate, seconds);
+                    next.cluster.suspend();
+                    record(next.kind, label, values);
+                    System.err.println(label + next.kind + ", round " + round + ": "
+                            + new TreeMap<>(Maps.transformValues(values, PopBenchmark::number)));
+                }
+            }
+        }
+    }
+
+    private void comparePop(Server.Kind kind) throws IOException {
         try (Server nameServer = Server.start(kind, launcher(List.of("-Xmx256m")));
                 Broker broker = Broker.start(
                         kind,
                         launcher(JVM_OPTIONS),
                         false,
-                        Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "grpcServerPort", "" + grpcPort));
+                        Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "grpcServerPort", "" + Server.freePort()));
                 PopWorkloads workloads = new PopWorkloads(broker)) {
-            // First, because Apache RocketMQ works on the acknowledgements of the other workload for a minute.
-            if (works.contains(Work.GRPC)) {
-                workloads.createTopic(GrpcWorkload.TOPIC);
-                record(kind, grpc(broker, nameServer, grpcPort, 0));
-            }
-            if (works.contains(Work.POP)) {
-                record(kind, workloads.popAndAck(warmUp, seconds));
-            }
+            record(kind, workloads.popAndAck(warmUp, seconds));
         }
     }
 
@@ -135,34 +172,20 @@ public final class PopBenchmark implements Callable<Integer> {
             try (Broker broker = Broker.start(kind, launcher(JVM_OPTIONS), false, settings);
                     PopWorkloads workloads = new PopWorkloads(broker)) {
                 workloads.lite().create(false);
-                record(kind, grpc(broker, nameServer, grpcPort, activeNames));
+                long pid = broker.server().pid();
+if (kind == Server.Kind.PHAROS) { measureLite(kind, grpcPort, List.of(pid)); return; }
+ApacheProxy.Plan plan = new ApacheProxy.Plan(root, ApacheProxy.Mode.CLUSTER, nameServer.port(), grpcPort, broker.port(), false);
+try (ApacheProxy proxy = new ApacheProxy(plan, JVM_OPTIONS)) { measureLite(kind, grpcPort, List.of(pid, proxy.pid())); }
             }
         }
     }
 
-    private Map<String, Double> grpc(Broker broker, Server nameServer, int port, int liteTopics) throws IOException {
-        if (broker.kind() == Server.Kind.PHAROS) {
-            return new GrpcWorkload(port, List.of(broker.server().pid()), liteTopics).run(rate, 3 * warmUp, seconds);
-        }
-        Path home = Files.createTempDirectory("bench-");
-        Path config = Files.writeString(
-                home.resolve("proxy.json"), """
-                {"rocketMQClusterName": "bench", "namesrvAddr": "127.0.0.1:%d", "grpcServerPort": %d,
-                 "remotingListenPort": %d, "localServeAddr": "127.0.0.1", "enableTopicMessageTypeCheck": false}
-                """.formatted(nameServer.port(), port, Server.freePort()));
-        String classPath = Files.readString(root.resolve("interop/peers/proxy-5.5.0/target/classpath.txt"));
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(JVM_OPTIONS);
-        command.addAll(List.of("-Duser.home=" + home, "-Drocketmq.home.dir=" + home, "-cp", classPath.trim()));
-        command.addAll(List.of("org.apache.rocketmq.proxy.ProxyStartup", "-pm", "cluster", "-pc", config.toString()));
-        Process proxy = startUntil("startup successfully", command, home);
-        try {
-            return new GrpcWorkload(port, List.of(broker.server().pid(), proxy.pid()), liteTopics)
-                    .run(rate, 3 * warmUp, seconds);
-        } finally {
-            proxy.destroyForcibly().onExit().join();
-            Server.deleteTree(home);
+    private void measureLite(Server.Kind kind, int grpcPort, List<Long> serverPids) throws IOException {
+        String label = "gRPC, " + activeNames + " lite topics";
+        try (GrpcWorkload workload = new GrpcWorkload(grpcPort, serverPids, activeNames, false)) {
+            workload.warmUp(GRPC_WARM_UP_FACTOR * warmUp);
+            record(kind, label + ", saturated: ", workload.saturated(seconds));
+            record(kind, label + " at " + rate + "/s: ", workload.atRate(rate, seconds));
         }
     }
 
@@ -200,7 +223,7 @@ public final class PopBenchmark implements Callable<Integer> {
                 Server.Kind.PHAROS, Map.of(name, all.stream().sorted().toList().get(STARTS / 2))));
     }
 
-    private static Process startUntil(String text, List<String> command, Path home) throws IOException {
+    static Process startUntil(String text, List<String> command, Path home) throws IOException {
         Path log = home.resolve("out.log");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
@@ -216,15 +239,31 @@ public final class PopBenchmark implements Callable<Integer> {
     }
 
     private Server.Launcher launcher(List<String> jvmOptions) {
-        return new Server.Launcher(jvmOptions, root.resolve("bench/target/original.classpath"), root.resolve("pharos"));
+        return new Setup(root, proxyMode).launcher(jvmOptions);
     }
 
     private void record(Server.Kind kind, Map<String, Double> values) {
-        values.forEach((name, value) ->
-                figures.computeIfAbsent(name, first -> new TreeMap<>()).put(kind, value));
+        record(kind, "", values);
     }
 
-    private static String text(@Nullable Double value) {
-        return value == null ? "-" : String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value);
+    private void record(Server.Kind kind, String label, Map<String, Double> values) {
+        values.forEach((name, value) -> figures.computeIfAbsent(label + name, first -> new TreeMap<>())
+                .computeIfAbsent(kind, first -> new ArrayList<>())
+                .add(value));
+    }
+
+    /** The median, and the range of several rounds. */
+    private static String text(@Nullable List<Double> values) {
+        if (values == null) {
+            return "-";
+        }
+        String median = number(Quantiles.median().compute(values));
+        return values.size() == 1
+                ? median
+                : median + " (" + number(Collections.min(values)) + "-" + number(Collections.max(values)) + ")";
+    }
+
+    private static String number(double value) {
+        return String.format(Locale.ROOT, value < 100 ? "%.2f" : "%,.0f", value);
     }
 }

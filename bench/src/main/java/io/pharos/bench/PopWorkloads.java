@@ -47,7 +47,7 @@ final class PopWorkloads implements AutoCloseable {
         client = new RemotingClient("bench", RemotingClientConfig.DEFAULT, Clock.system(), timer);
     }
 
-    void createTopic(String topic) {
+    private void createTopic(String topic) {
         TopicConfig config = new TopicConfig(topic, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of());
         checked(new CreateTopic(config, "TBW102", null)).join();
     }
