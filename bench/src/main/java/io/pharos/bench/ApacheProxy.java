@@ -19,13 +19,16 @@ final class ApacheProxy implements AutoCloseable {
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
     private static final Map<String, Object> SECURED = Map.of(
-            "authenticationEnabled", true,
-            "authorizationEnabled", true,
-            "enableAclRpcHookForClusterMode", true,
-            "authenticationMetadataProvider", "org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider",
-            "authorizationMetadataProvider", "org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider",
+            "authenticationEnabled",
+            true,
+            "authorizationEnabled",
+            true,
+            "authenticationMetadataProvider",
+            "org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider",
+            "authorizationMetadataProvider",
+            "org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider",
             "innerClientAuthenticationCredentials",
-                    String.valueOf(AccessWorkloads.SECURED.get("innerClientAuthenticationCredentials")));
+            String.valueOf(AccessWorkloads.SECURED.get("innerClientAuthenticationCredentials")));
 
     private final Path home;
     private final Process process;
@@ -42,7 +45,7 @@ final class ApacheProxy implements AutoCloseable {
      *
      * @param root of the checkout
      * @param brokerPort of the broker that it starts in local mode
-     * @param secured whether authentication and authorization are on
+     * @param secured whether authentication and authorization are on; only for local mode
      */
     record Plan(Path root, Mode mode, int nameServerPort, int grpcPort, int brokerPort, boolean secured) {}
 
@@ -76,7 +79,7 @@ final class ApacheProxy implements AutoCloseable {
         config.put("enableTopicMessageTypeCheck", false);
         Path file = home.resolve("proxy.json");
         new ObjectMapper().writeValue(file.toFile(), config);
-return file;
+        return file;
     }
 
     private Path writeBrokerConfig(Plan plan) throws IOException {

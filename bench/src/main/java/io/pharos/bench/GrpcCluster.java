@@ -1,11 +1,11 @@
 package io.pharos.bench;
 
-import io.pharos.protocol.broker.CreateGroup;
-import io.pharos.protocol.broker.GroupConfig;
 import com.google.common.io.Closer;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
@@ -68,7 +68,8 @@ final class GrpcCluster implements Closeable {
 
     private static void provision(int brokerPort, boolean secured) throws IOException {
         TopicConfig topic = new TopicConfig(GrpcWorkload.TOPIC, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of());
-        List<Request> requests = new ArrayList<>(List.of(new CreateTopic(topic, "TBW102", null), new CreateGroup(GroupConfig.of(GrpcWorkload.GROUP))));
+        List<Request> requests = new ArrayList<>(
+                List.of(new CreateTopic(topic, "TBW102", null), new CreateGroup(GroupConfig.of(GrpcWorkload.GROUP))));
         if (secured) {
             GrpcHeaders.User user = GrpcWorkload.USER;
             List<AclEntry> entries = List.of(

@@ -1,28 +1,12 @@
 package io.pharos.bench;
 
-import apache.rocketmq.v2.Status;
-import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.netty.GrpcSslContexts;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.Closeable;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.FilterType;
 import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.LiteSubscriptionAction;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
@@ -32,21 +16,35 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.SyncLiteSubscriptionResponse;
 import apache.rocketmq.v2.TelemetryCommand;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +54,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
 
 /** Sends 1 KiB messages over gRPC, receives them with long polls, checks them, and acknowledges each. */
 final class GrpcWorkload implements Closeable {
@@ -68,6 +67,7 @@ final class GrpcWorkload implements Closeable {
     private static final int SECURED_CONNECTIONS = 4;
     private static final int MAX_UNFINISHED = 500;
     private static final int BODY_BYTES = 1_024;
+    private static final int HEARTBEAT_SECONDS = 10;
 
     /** Not measured. A server that was suspended catches up with its timers meanwhile. */
     private static final int LEAD_IN_SECONDS = 2;
@@ -151,8 +151,8 @@ final class GrpcWorkload implements Closeable {
         }
     }
 
-    /** Starts the consumers, and then sends as fast as the server allows, so that its code is compiled. */
-    void warmUp(int seconds) throws IOException {
+    /** Starts the consumers. */
+    void start() throws IOException {
         if (secured) {
             requireRefusal(new GrpcHeaders.User(USER.name(), "wrong"), TOPIC);
             requireRefusal(USER, "TBW102");
@@ -164,7 +164,19 @@ final class GrpcWorkload implements Closeable {
         for (int first = 0; first < names; first += NAMES_PER_CLIENT) {
             startLiteConsumer(first, Math.min(names, first + NAMES_PER_CLIENT));
         }
+    }
+
+    /** Sends as fast as the server allows, so that its code is compiled. */
+    void warmUp(int seconds) throws IOException {
         saturateFor(seconds);
+    }
+
+    /** Alternates between full speed and a rate, because a JVM compiles again when the load takes other branches. */
+    void warmUp(int seconds, int rate) throws IOException {
+        for (int pass = 0; pass < 2; pass++) {
+            saturateFor(seconds / 3);
+            sendFor(seconds / 6, rate);
+        }
     }
 
     /** Proves that the server checks signatures and rights. */
@@ -283,6 +295,24 @@ final class GrpcWorkload implements Closeable {
         CompletableFuture<TelemetryCommand> reply = new CompletableFuture<>();
         consumer.telemetry(observer(reply::complete, () -> reply.cancel(false))).onNext(command.build());
         reply.join();
+        // Apache RocketMQ forgets the settings of a client that sends no heartbeat for two minutes.
+        HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
+                .setGroup(group)
+                .setClientType(type)
+                .build();
+        var unused = loop.scheduleWithFixedDelay(
+                () -> consumer.heartbeat(
+                        heartbeat,
+                        observer(
+                                (HeartbeatResponse response) -> {
+                                    if (response.getStatus().getCode() != Code.OK) {
+                                        failed(response.getStatus().getMessage());
+                                    }
+                                },
+                                () -> {})),
+                0,
+                HEARTBEAT_SECONDS,
+                TimeUnit.SECONDS);
     }
 
     /** Returns once all messages are acknowledged. Latency counts from the time at which a send was due. */
@@ -376,7 +406,7 @@ final class GrpcWorkload implements Closeable {
         request.getLongPollingTimeoutBuilder().setSeconds(10);
         if (running) {
             // The deadline outlasts the time for which the server is suspended.
-consumer.withDeadlineAfter(5, TimeUnit.MINUTES)
+            consumer.withDeadlineAfter(5, TimeUnit.MINUTES)
                     .receiveMessage(
                             request.build(),
                             observer(response -> received(consumer, response), () -> receive(consumer)));
@@ -412,7 +442,13 @@ consumer.withDeadlineAfter(5, TimeUnit.MINUTES)
                 ack.build(),
                 observer(
                         (AckMessageResponse result) -> {
-                            if (result.getStatus().getCode() == Code.OK) { acknowledged.incrementAndGet(); } else { failed(result.getStatus().getMessage()); } }, this::finished));
+                            if (result.getStatus().getCode() == Code.OK) {
+                                acknowledged.incrementAndGet();
+                            } else {
+                                failed(result.getStatus().getMessage());
+                            }
+                        },
+                        this::finished));
     }
 
     private void failed(String why) {

@@ -3,12 +3,12 @@ package io.pharos.bench;
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import com.google.common.math.Quantiles;
-import java.util.Collections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -30,22 +30,24 @@ import picocli.CommandLine.Option;
 public final class PopBenchmark implements Callable<Integer> {
     static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx2g");
     private static final int STARTS = 5;
-private static final int GRPC_WARM_UP_FACTOR = 4;
 
     enum Work {
         POP,
         GRPC,
-GRPC_SATURATED,
-LITE,
+        GRPC_SATURATED,
+        LITE,
         LITE_NAMES,
         UNACKNOWLEDGED,
-        START }
+        START
+    }
 
-/** Where the systems are built, and how Apache RocketMQ serves gRPC. */
-record Setup(Path root, ApacheProxy.Mode proxyMode) {
-Server.Launcher launcher(List<String> jvmOptions) {
-return new Server.Launcher(jvmOptions, root.resolve("bench/target/original.classpath"), root.resolve("pharos"));
-}}
+    /** Where the systems are built, and how Apache RocketMQ serves gRPC. */
+    record Setup(Path root, ApacheProxy.Mode proxyMode) {
+        Server.Launcher launcher(List<String> jvmOptions) {
+            return new Server.Launcher(
+                    jvmOptions, root.resolve("bench/target/original.classpath"), root.resolve("pharos"));
+        }
+    }
 
     @Option(names = "--works", split = ",", description = "what to run")
     private Set<Work> works = EnumSet.complementOf(EnumSet.of(Work.LITE));
@@ -56,13 +58,18 @@ return new Server.Launcher(jvmOptions, root.resolve("bench/target/original.class
     @Option(names = "--seconds", description = "of one measurement")
     private int seconds = 10;
 
-    @Option(names = "--warm-up", description = "seconds before it; four times as many for gRPC") private int warmUp = 12;
+    @Option(
+            names = "--warm-up",
+            description = "seconds before it; for gRPC four times as many, and six times for Apache RocketMQ")
+    private int warmUp = 12;
 
-@Option(names = "--rounds", description = "of grpc and grpc_saturated, in which the systems take turns")
-private int rounds = 3;
+    @Option(names = "--rounds", description = "of grpc and grpc_saturated, in which the systems take turns")
+    private int rounds = 3;
 
-@Option(names = "--proxy-mode", description = "of Apache RocketMQ in grpc and grpc_saturated: local or cluster")
-private ApacheProxy.Mode proxyMode = ApacheProxy.Mode.LOCAL;
+    @Option(
+            names = "--proxy-mode",
+            description = "of Apache RocketMQ in grpc: local or cluster; grpc_saturated always uses local")
+    private ApacheProxy.Mode proxyMode = ApacheProxy.Mode.LOCAL;
 
     @Option(names = "--rate", description = "gRPC messages per second")
     private int rate = 1_000;
@@ -83,8 +90,8 @@ private ApacheProxy.Mode proxyMode = ApacheProxy.Mode.LOCAL;
 
     /** Exits 0 when every message arrived. */
     public static void main(String[] arguments) {
-// Otherwise protobuf formats a warning for each message that the generator parses.
-System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+        // Otherwise protobuf formats a warning for each message that the generator parses.
+        System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
@@ -95,9 +102,16 @@ System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
 
     @Override
     public Integer call() throws IOException {
-        if (works.contains(Work.GRPC)) { compareGrpc(false); }
-if (works.contains(Work.GRPC_SATURATED)) { compareGrpc(true); }
-for (Server.Kind kind : servers) { if (works.contains(Work.POP)) { comparePop(kind); }
+        if (works.contains(Work.GRPC)) {
+            compareGrpc(false);
+        }
+        if (works.contains(Work.GRPC_SATURATED)) {
+            compareGrpc(true);
+        }
+        for (Server.Kind kind : servers) {
+            if (works.contains(Work.POP)) {
+                comparePop(kind);
+            }
             if (works.contains(Work.LITE)) {
                 compareLite(kind);
             }
@@ -127,13 +141,19 @@ for (Server.Kind kind : servers) { if (works.contains(Work.POP)) { comparePop(ki
     private void compareGrpc(boolean saturated) throws IOException {
         record Contender(Server.Kind kind, GrpcCluster cluster, GrpcWorkload workload) {}
         String label = saturated ? "gRPC saturated, TLS and signatures: " : "gRPC at " + rate + "/s: ";
+        Setup setup = new Setup(root, saturated ? ApacheProxy.Mode.LOCAL : proxyMode);
         try (Closer closer = Closer.create()) {
             List<Contender> contenders = new ArrayList<>();
             for (Server.Kind kind : servers) {
-                GrpcCluster cluster = closer.register(new GrpcCluster(kind, new Setup(root, proxyMode), saturated));
+                GrpcCluster cluster = closer.register(new GrpcCluster(kind, setup, saturated));
                 GrpcWorkload workload =
                         closer.register(new GrpcWorkload(cluster.grpcPort(), cluster.serverPids(), 0, saturated));
-                workload.warmUp(GRPC_WARM_UP_FACTOR * warmUp);
+                workload.start();
+                if (saturated) {
+                    workload.warmUp(grpcWarmUp(kind));
+                } else {
+                    workload.warmUp(grpcWarmUp(kind), rate);
+                }
                 cluster.suspend();
                 contenders.add(new Contender(kind, cluster, workload));
             }
@@ -151,13 +171,22 @@ for (Server.Kind kind : servers) { if (works.contains(Work.POP)) { comparePop(ki
         }
     }
 
+    /** Apache RocketMQ has more code to compile. It drops its clients if it is suspended for two minutes. */
+    private int grpcWarmUp(Server.Kind kind) {
+        return (kind == Server.Kind.ORIGINAL ? 6 : 4) * warmUp;
+    }
+
     private void comparePop(Server.Kind kind) throws IOException {
         try (Server nameServer = Server.start(kind, launcher(List.of("-Xmx256m")));
                 Broker broker = Broker.start(
                         kind,
                         launcher(JVM_OPTIONS),
                         false,
-                        Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "grpcServerPort", "" + Server.freePort()));
+                        Map.of(
+                                "namesrvAddr",
+                                "127.0.0.1:" + nameServer.port(),
+                                "grpcServerPort",
+                                "" + Server.freePort()));
                 PopWorkloads workloads = new PopWorkloads(broker)) {
             record(kind, workloads.popAndAck(warmUp, seconds));
         }
@@ -173,9 +202,15 @@ for (Server.Kind kind : servers) { if (works.contains(Work.POP)) { comparePop(ki
                     PopWorkloads workloads = new PopWorkloads(broker)) {
                 workloads.lite().create(false);
                 long pid = broker.server().pid();
-if (kind == Server.Kind.PHAROS) { measureLite(kind, grpcPort, List.of(pid)); return; }
-ApacheProxy.Plan plan = new ApacheProxy.Plan(root, ApacheProxy.Mode.CLUSTER, nameServer.port(), grpcPort, broker.port(), false);
-try (ApacheProxy proxy = new ApacheProxy(plan, JVM_OPTIONS)) { measureLite(kind, grpcPort, List.of(pid, proxy.pid())); }
+                if (kind == Server.Kind.PHAROS) {
+                    measureLite(kind, grpcPort, List.of(pid));
+                    return;
+                }
+                ApacheProxy.Plan plan = new ApacheProxy.Plan(
+                        root, ApacheProxy.Mode.CLUSTER, nameServer.port(), grpcPort, broker.port(), false);
+                try (ApacheProxy proxy = new ApacheProxy(plan, JVM_OPTIONS)) {
+                    measureLite(kind, grpcPort, List.of(pid, proxy.pid()));
+                }
             }
         }
     }
@@ -183,7 +218,8 @@ try (ApacheProxy proxy = new ApacheProxy(plan, JVM_OPTIONS)) { measureLite(kind,
     private void measureLite(Server.Kind kind, int grpcPort, List<Long> serverPids) throws IOException {
         String label = "gRPC, " + activeNames + " lite topics";
         try (GrpcWorkload workload = new GrpcWorkload(grpcPort, serverPids, activeNames, false)) {
-            workload.warmUp(GRPC_WARM_UP_FACTOR * warmUp);
+            workload.start();
+            workload.warmUp(grpcWarmUp(kind), rate);
             record(kind, label + ", saturated: ", workload.saturated(seconds));
             record(kind, label + " at " + rate + "/s: ", workload.atRate(rate, seconds));
         }
