@@ -10,6 +10,9 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Credential {
     private static final String ALGORITHM = "HmacSHA1";
 
+    /** Finding the provider costs more than signing a short text. */
+    private static final ThreadLocal<Mac> MACS = ThreadLocal.withInitial(Credential::newMac);
+
     private final String accessKey;
     private final SecretKeySpec secret;
 
@@ -32,13 +35,21 @@ public final class Credential {
         return accessKey;
     }
 
-    /** The HMAC-SHA1 that is fed with what is to be signed. */
+    /** The HMAC-SHA1 that is fed with what is to be signed. It is valid until the thread's next call, on any credential. */
     Mac mac() {
+        Mac mac = MACS.get();
         try {
-            Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(secret);
-            return mac;
-        } catch (NoSuchAlgorithmException | InvalidKeyException missing) {
+        } catch (InvalidKeyException refused) {
+            throw new IllegalStateException(ALGORITHM + " accepts every key", refused);
+        }
+        return mac;
+    }
+
+    private static Mac newMac() {
+        try {
+            return Mac.getInstance(ALGORITHM);
+        } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, missing);
         }
     }
