@@ -55,24 +55,34 @@ final class Acknowledging {
             throw new ApiException(Code.BAD_REQUEST, "a call must have 1 to " + MAX_ENTRIES + " entries");
         }
         AckMessageResponse.Builder response = AckMessageResponse.newBuilder();
+        if (request.getEntriesCount() == 1) {
+            return ack(group, topic, request.getEntries(0), caller)
+                    .thenApply(result -> response.setStatus(result.getStatus())
+                            .addEntries(result)
+                            .build());
+        }
         CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (AckMessageEntry entry : request.getEntriesList()) {
-            CompletableFuture<Status> status = CompletableFuture.completedFuture(entry.getReceiptHandle())
-                    .thenApply(handle -> take(group, topic, handle, caller))
-                    .thenCompose(receipt -> call(caller, receipt, receipt.ack())
-                            .thenRun(() -> traces.processed(caller, receipt, entry.getMessageId(), true)))
-                    .handle((reply, failure) -> statuses.of(failure));
             all = all.thenAcceptBoth(
-                    status,
-                    (earlier, result) -> response.addEntries(AckMessageResultEntry.newBuilder()
-                            .setMessageId(entry.getMessageId())
-                            .setReceiptHandle(entry.getReceiptHandle())
-                            .setStatus(result)));
+                    ack(group, topic, entry, caller), (earlier, result) -> response.addEntries(result));
         }
         return all.thenApply(done -> response.setStatus(Statuses.ofAll(response.getEntriesList().stream()
                         .map(AckMessageResultEntry::getStatus)
                         .toList()))
                 .build());
+    }
+
+    private CompletableFuture<AckMessageResultEntry> ack(
+            String group, String topic, AckMessageEntry entry, Caller caller) {
+        return CompletableFuture.completedFuture(entry.getReceiptHandle())
+                .thenApply(handle -> take(group, topic, handle, caller))
+                .thenCompose(receipt -> call(caller, receipt, receipt.ack())
+                        .thenRun(() -> traces.processed(caller, receipt, entry.getMessageId(), true)))
+                .handle((reply, failure) -> AckMessageResultEntry.newBuilder()
+                        .setMessageId(entry.getMessageId())
+                        .setReceiptHandle(entry.getReceiptHandle())
+                        .setStatus(statuses.of(failure))
+                        .build());
     }
 
     CompletableFuture<ChangeInvisibleDurationResponse> change(ChangeInvisibleDurationRequest request, Caller caller) {

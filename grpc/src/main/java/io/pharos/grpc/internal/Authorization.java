@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param signature an even number of hexadecimal digits
  */
 record Authorization(String accessKey, String signature) {
-    private static final CharMatcher END_OF_VALUE = CharMatcher.anyOf(",/ \t");
+    private static final CharMatcher END_OF_VALUE = CharMatcher.anyOf(",/ \t").precomputed();
 
     /** Returns null if the header is absent or malformed. */
     static @Nullable Authorization parse(@Nullable String header) {
@@ -20,10 +20,17 @@ record Authorization(String accessKey, String signature) {
         }
         String accessKey = valueAfter("Credential=", header);
         String signature = valueAfter("Signature=", header.substring(header.indexOf(',') + 1));
-        boolean hex = !signature.isEmpty()
-                && signature.length() % 2 == 0
-                && signature.chars().allMatch(HexFormat::isHexDigit);
+        boolean hex = !signature.isEmpty() && signature.length() % 2 == 0 && isHex(signature);
         return hex && !accessKey.isEmpty() ? new Authorization(accessKey, signature) : null;
+    }
+
+    private static boolean isHex(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (!HexFormat.isHexDigit(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String valueAfter(String name, String header) {

@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** Sends a client's request to this broker in process, or forwards it to the master of another broker group. Thread-safe. */
 final class Brokers {
@@ -122,9 +122,13 @@ final class Brokers {
     }
 
     static Optional<String> masterOf(TopicRoute route, String brokerName) {
-        return route.brokers().stream()
-                .filter(broker -> broker.brokerName().equals(brokerName))
-                .flatMap(broker -> Stream.ofNullable(broker.addresses().get(0L)))
-                .findFirst();
+        for (BrokerData broker : route.brokers()) {
+            String master =
+                    broker.brokerName().equals(brokerName) ? broker.addresses().get(0L) : null;
+            if (master != null) {
+                return Optional.of(master);
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -4,7 +4,6 @@ import apache.rocketmq.v2.Code;
 import io.grpc.Metadata;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.auth.Credential;
-import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -44,10 +43,8 @@ final class Caller implements VerifiedConnection {
         accessKey = signed.accessKey();
         String date = headers.get(DATE);
         byte[] signature = HexFormat.of().parseHex(signed.signature());
-        credential = core.credentials(accessKey).stream()
-                .filter(known -> date != null && Signatures.isSignatureOf(date, signature, known))
-                .findFirst()
-                .orElse(null);
+        credential =
+                date == null ? null : connection.signatures().signerOf(date, signature, core.credentials(accessKey));
     }
 
     /** The same client after its call has ended. */

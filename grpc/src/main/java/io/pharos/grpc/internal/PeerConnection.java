@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param heldBytes memory of its unfinished calls, see {@link CallMemory}
  * @param admitted whether the access rules have accepted any of its calls
  */
-record PeerConnection(PortGuard.Peer peer, AtomicLong heldBytes, AtomicBoolean admitted) {
+record PeerConnection(PortGuard.Peer peer, AtomicLong heldBytes, AtomicBoolean admitted, SignatureVerifier signatures) {
     static final Attributes.Key<PeerConnection> KEY = Attributes.Key.create("pharos.connection");
 
     private static final long MAX_BYTES_BEFORE_ADMISSION = 256 << 10;
 
     PeerConnection(PortGuard.Peer peer) {
-        this(peer, new AtomicLong(), new AtomicBoolean());
+        this(peer, new AtomicLong(), new AtomicBoolean(), new SignatureVerifier());
     }
 
     /** The access rules have refused a call. A peer without access must not fill the memory with unread refusals. */

@@ -34,7 +34,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** SendMessage, EndTransaction and RecallMessage. Thread-safe. */
@@ -102,6 +101,9 @@ final class Producing {
 
     private CompletableFuture<SendMessageResponse> send(
             List<IncomingMessage> messages, Caller caller, @Nullable TopicConfig own, Optional<TopicRoute> route) {
+        if (messages.size() == 1) {
+            return sendOne(messages.get(0), caller, own, route);
+        }
         List<MessageQueue> targets =
                 messages.stream().map(message -> target(message, own, route)).toList();
         SendMessageResponse.Builder response = SendMessageResponse.newBuilder();
@@ -121,6 +123,19 @@ final class Producing {
                 .build());
     }
 
+    /** The usual call, which needs no chain of futures. */
+    private CompletableFuture<SendMessageResponse> sendOne(
+            IncomingMessage message, Caller caller, @Nullable TopicConfig own, Optional<TopicRoute> route) {
+        MessageQueue target = target(message, own, route);
+        return (message.orderingKey() != null
+                        ? store(message, target, caller)
+                        : storeAnywhere(message, target, caller, route))
+                .thenApply(entry -> SendMessageResponse.newBuilder()
+                        .setStatus(entry.getStatus())
+                        .addEntries(entry)
+                        .build());
+    }
+
     /**
      * The queue id of the request is ignored, because clients hash message groups differently. This is the formula of Apache
      * RocketMQ's proxy, so order holds across languages and across a migration.
@@ -128,11 +143,11 @@ final class Producing {
     private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
         String topic = message.message().getTopic().getName();
         String key = message.orderingKey();
-        // A lite topic stays with a group that is electing its master, because it would lose its order elsewhere.
-        List<QueueData> writable = writable(route, message.type() == MessageType.LITE);
-        if (own != null && key == null && !isBypassed(route, writable)) {
+        if (own != null && key == null && !isBypassed(route)) {
             return new MessageQueue(topic, brokers.ownName(), -1);
         }
+        // A lite topic stays with a group that is electing its master, because it would lose its order elsewhere.
+        List<QueueData> writable = writable(route, message.type() == MessageType.LITE);
         if (own != null && !core.cluster().hasNameServers()) {
             writable = List.of(new QueueData(brokers.ownName(), 0, own.writeQueues(), own.permission(), 0));
         }
@@ -155,21 +170,35 @@ final class Producing {
     /** Sorted by broker name. */
     private static List<QueueData> writable(Optional<TopicRoute> route, boolean withMasterless) {
         return route.stream()
-                .flatMap(known -> known.queues().stream()
-                        .filter(queues -> queues.writeQueues() > 0
-                                && (Brokers.masterOf(known, queues.brokerName()).isPresent()
-                                        ? (queues.permission() & Permission.WRITE) != 0
-                                        : withMasterless)))
+                .flatMap(known -> known.queues().stream().filter(queues -> isWritable(known, queues, withMasterless)))
                 .sorted(Comparator.comparing(QueueData::brokerName))
                 .toList();
     }
 
+    private static boolean isWritable(TopicRoute route, QueueData queues, boolean withMasterless) {
+        return queues.writeQueues() > 0
+                && (Brokers.masterOf(route, queues.brokerName()).isPresent()
+                        ? (queues.permission() & Permission.WRITE) != 0
+                        : withMasterless);
+    }
+
     /** Whether the route sends writes past this broker, as after a fence. The Go and Rust SDKs ignore that. */
-    private boolean isBypassed(Optional<TopicRoute> route, List<QueueData> writable) {
-        Predicate<QueueData> isOwn = queues -> queues.brokerName().equals(brokers.ownName());
-        return !writable.isEmpty()
-                && writable.stream().noneMatch(isOwn)
-                && route.orElseThrow().queues().stream().anyMatch(isOwn);
+    private boolean isBypassed(Optional<TopicRoute> route) {
+        if (route.isEmpty()) {
+            return false;
+        }
+        boolean listed = false;
+        boolean otherWritable = false;
+        for (QueueData queues : route.get().queues()) {
+            boolean own = queues.brokerName().equals(brokers.ownName());
+            boolean writable = isWritable(route.get(), queues, false);
+            if (own && writable) {
+                return false;
+            }
+            listed |= own;
+            otherWritable |= writable;
+        }
+        return listed && otherWritable;
     }
 
     /** Tries a second broker if the first is read-only and the route does not show it yet. Rust's SDK does not retry. */

@@ -56,9 +56,12 @@ final class Components {
     }
 
     private boolean isKnown(String name) {
-        return name.equals(StateRecord.EPOCH)
-                || name.equals(StateRecord.RESYNC)
-                || slots.stream().anyMatch(slot -> slot.component.name().equals(name));
+        for (Slot slot : slots) {
+            if (slot.component.name().equals(name)) {
+                return true;
+            }
+        }
+        return name.equals(StateRecord.EPOCH) || name.equals(StateRecord.RESYNC);
     }
 
     List<Slot> all() {
