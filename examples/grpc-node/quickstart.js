@@ -1,7 +1,8 @@
 // Sends a message with Apache RocketMQ's Node.js client, receives it, and acknowledges it.
 import { Producer, SimpleConsumer } from "rocketmq-client-nodejs";
 
-const connection = { endpoints: process.argv[2] ?? "127.0.0.1:8081", namespace: "" };
+// On a busy machine, the first request can exceed the default timeout of 3 s.
+const connection = { endpoints: process.argv[2] ?? "127.0.0.1:8081", namespace: "", requestTimeout: 15_000 };
 
 const producer = new Producer(connection);
 await producer.startup();

@@ -20,6 +20,8 @@ public final class GrpcQuickstart {
         ClientServiceProvider provider = ClientServiceProvider.loadService();
         ClientConfiguration connection = ClientConfiguration.newBuilder()
                 .setEndpoints(args.length > 0 ? args[0] : "127.0.0.1:8081")
+                // On a busy machine, the first request can exceed the default timeout of 3 s.
+                .setRequestTimeout(Duration.ofSeconds(15))
                 .build();
         try (Producer producer = provider.newProducerBuilder()
                         .setClientConfiguration(connection)
