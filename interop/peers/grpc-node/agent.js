@@ -1,17 +1,28 @@
-// Apache RocketMQ's Node.js client at its default settings. It takes the same orders as GrpcAgent.java.
+// Apache RocketMQ's Node.js client. It takes the same orders as GrpcAgent.java.
 import { createInterface } from "node:readline";
 import { ConsumeResult, FilterExpression, Producer, PushConsumer, SimpleConsumer } from "rocketmq-client-nodejs";
 
 /** @typedef {import("rocketmq-client-nodejs").MessageView} MessageView */
 
 // Values of the API's enums, which the package does not export.
+const UNKNOWN = 0;
 const COMMIT = 1;
 const SQL = 2;
 
 const [endpoints, accessKey, accessSecret] = process.argv.slice(2);
 const sessionCredentials = accessKey ? { accessKey, accessSecret } : undefined;
 const connection = { endpoints, namespace: "", sessionCredentials };
-const producer = new Producer({ ...connection, checker: { check: async () => COMMIT } });
+
+// The body of the transaction that is being committed or rolled back. A check must not overtake that call.
+let ending = "";
+
+/** @param {MessageView} message */
+async function check(message) {
+  return message.body.toString() === ending ? UNKNOWN : COMMIT;
+}
+
+// A send that times out is repeated, and stored twice. Consumers keep the default, which also bounds their long polls.
+const producer = new Producer({ ...connection, requestTimeout: 30_000, checker: { check } });
 await producer.startup();
 
 /** @type {Map<string, {consumer: PushConsumer, seen: string[]}>} */
@@ -45,6 +56,7 @@ const orders = {
   },
 
   async transact(topic, body, end) {
+    ending = end === "commit" || end === "rollback" ? body : "";
     const transaction = producer.beginTransaction();
     await producer.send({ topic, body: Buffer.from(body) }, transaction);
     if (end === "commit") {
@@ -52,6 +64,7 @@ const orders = {
     } else if (end === "rollback") {
       await transaction.rollback();
     }
+    ending = "";
     return [];
   },
 

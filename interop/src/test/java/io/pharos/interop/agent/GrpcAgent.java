@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
@@ -24,7 +25,10 @@ import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 
-/** Apache RocketMQ's gRPC client for Java at its default settings. The orders are those of {@code GrpcClient}. */
+/**
+ * Apache RocketMQ's gRPC client for Java at its default settings, unless {@code request.millis} sets the request timeout.
+ * The orders are those of {@code GrpcClient}.
+ */
 public final class GrpcAgent {
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final ClientConfiguration connection;
@@ -32,11 +36,20 @@ public final class GrpcAgent {
     private final LiteOrders lite;
     private final Map<String, List<String>> pushed = new HashMap<>();
 
+    /** The body of the transaction that is being committed or rolled back. A check must not overtake that call. */
+    private volatile String ending = "";
+
     private GrpcAgent(String endpoint) throws ClientException {
-        connection = configuration(endpoint).build();
+        ClientConfigurationBuilder builder = configuration(endpoint);
+        Optional.ofNullable(Long.getLong("request.millis"))
+                .map(Duration::ofMillis)
+                .ifPresent(builder::setRequestTimeout);
+        connection = builder.build();
         producer = provider.newProducerBuilder()
                 .setClientConfiguration(connection)
-                .setTransactionChecker(message -> TransactionResolution.COMMIT)
+                .setTransactionChecker(message -> ending.contentEquals(StandardCharsets.UTF_8.decode(message.getBody()))
+                        ? TransactionResolution.UNKNOWN
+                        : TransactionResolution.COMMIT)
                 .build();
         lite = new LiteOrders(connection, producer);
     }
@@ -115,6 +128,7 @@ public final class GrpcAgent {
     }
 
     private void transact(String topic, String body, String end) throws ClientException {
+        ending = end.equals("commit") || end.equals("rollback") ? body : "";
         Transaction transaction = producer.beginTransaction();
         producer.send(message(topic, body).build(), transaction);
         if (end.equals("commit")) {
@@ -122,6 +136,7 @@ public final class GrpcAgent {
         } else if (end.equals("rollback")) {
             transaction.rollback();
         }
+        ending = "";
     }
 
     private List<String> receive(String group, String topic, String filter, int count, String retry) throws Exception {

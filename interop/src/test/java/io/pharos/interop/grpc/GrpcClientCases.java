@@ -72,9 +72,10 @@ abstract class GrpcClientCases {
     void start() throws Exception {
         cluster = startCluster();
         admin = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
-        remoting = PharosClient.connect(cluster.nameServer);
+        remoting =
+                PharosClient.builder(cluster.nameServer).requestTimeout(TIMEOUT).connect();
         onAllBrokers(new UpdateBrokerConfig(StandardCharsets.UTF_8.encode("transactionTimeOut=1000")));
-        clients.put("java", peers.java(cluster.endpoint));
+        clients.put("java", peers.java(cluster.endpoint, PopPeers.LONG_TIMEOUT));
         clients.put("node", peers.node(cluster.endpoint));
     }
 
@@ -98,8 +99,10 @@ abstract class GrpcClientCases {
         GrpcClient client = clients.get(language);
         String large = "x".repeat(20_000);
         client.send(topic, "from gRPC", "red");
-        try (Producer producer =
-                remoting.producer().compression(Compression.ZSTD).start()) {
+        try (Producer producer = remoting.producer()
+                .sendTimeout(TIMEOUT)
+                .compression(Compression.ZSTD)
+                .start()) {
             producer.send(
                     Message.of(topic, large).withTag("blue").withKeys("k3").withProperty("größe", "9"));
         }
@@ -143,8 +146,8 @@ abstract class GrpcClientCases {
         client.send(topic, "fails", "t");
 
         assertThat(pull("%DLQ%" + group, 1)).extracting(ReceivedMessage::text).containsExactly("fails");
-        assertThat(bodies(client.pushed(group))).containsExactlyInAnyOrder("good", "fails", "fails", "fails");
         awaitNoLag(group, topic);
+        assertThat(bodies(client.pushed(group))).containsExactlyInAnyOrder("good", "fails", "fails", "fails");
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
@@ -188,9 +191,12 @@ abstract class GrpcClientCases {
 
         assertThat(bodies(client.receive("timed-" + language, topic, "*", 1))).containsExactly("late");
         assertThat(pull(topic, 1).get(0).storeTime().toEpochMilli()).isGreaterThanOrEqualTo(due);
-        assertThat(onAllBrokers(new GetBrokerRuntimeInfo()))
-                .allMatch(info ->
-                        StandardCharsets.UTF_8.decode(info.body()).toString().contains("\"timerCongestNum\":\"0\""));
+        eventually()
+                .untilAsserted(() -> assertThat(onAllBrokers(new GetBrokerRuntimeInfo()))
+                        .allMatch(info -> StandardCharsets.UTF_8
+                                .decode(info.body())
+                                .toString()
+                                .contains("\"timerCongestNum\":\"0\"")));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)

@@ -53,7 +53,7 @@ class GrpcClusterTest extends GrpcClientCases {
         String group = group("remoting", false);
         onAllBrokers(new SetRequestMode(topic, group, true, 0));
         List<String> expected = new ArrayList<>(List.of("fails|0|pop", "fails|1|pop"));
-        try (Producer producer = remoting.producer().start()) {
+        try (Producer producer = remoting.producer().sendTimeout(TIMEOUT).start()) {
             producer.send(Message.of(topic, "fails"));
             for (int i = 0; i < 40; i++) {
                 producer.send(Message.of(topic, "m" + i));

@@ -34,8 +34,10 @@ class GrpcStandaloneTest extends GrpcClientCases {
         GrpcClient grpc = client("java");
         grpc.send(topic, "from gRPC", "red");
         Map<String, String> ids = new ConcurrentHashMap<>();
-        try (PharosClient tracing =
-                PharosClient.builder(cluster.nameServer()).messageTrace().connect()) {
+        try (PharosClient tracing = PharosClient.builder(cluster.nameServer())
+                .requestTimeout(TIMEOUT)
+                .messageTrace()
+                .connect()) {
             tracing.producer()
                     .group("our-producers")
                     .sendTimeout(TIMEOUT)

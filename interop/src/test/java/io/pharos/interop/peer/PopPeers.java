@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the peers of pop and gRPC in a lab. */
 public final class PopPeers {
+    /**
+     * An option of {@link #java}. After the default of 3 s the client repeats a send, which is then stored twice, and a
+     * client whose first settings come late never recovers.
+     */
+    public static final String LONG_TIMEOUT = "-Drequest.millis=30000";
+
     private final Lab lab;
     private @Nullable Path nodeProject;
 

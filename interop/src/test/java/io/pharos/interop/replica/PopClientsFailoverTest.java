@@ -51,8 +51,8 @@ class PopClientsFailoverTest {
             inspector.createTopic(Inspector.TOPIC);
             inspector.createTopic("urgent", Map.of("message.type", "PRIORITY"));
             inspector.broker(master).putGroup(GroupConfig.of(PUSHED));
-            GrpcClient grpc =
-                    new PopPeers(lab).java("127.0.0.1:" + grpcPorts.get(0) + ";127.0.0.1:" + grpcPorts.get(1));
+            GrpcClient grpc = new PopPeers(lab)
+                    .java("127.0.0.1:" + grpcPorts.get(0) + ";127.0.0.1:" + grpcPorts.get(1), PopPeers.LONG_TIMEOUT);
             Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.send(Inspector.TOPIC, "before", "t"));
             Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.sendWithPriority("urgent", "low", 0));
             grpc.push(PUSHED, Inspector.TOPIC);

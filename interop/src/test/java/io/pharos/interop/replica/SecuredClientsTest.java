@@ -73,7 +73,13 @@ class SecuredClientsTest {
             int slavePort = grpcPorts.get(brokers.get(0).address.equals(master) ? 1 : 0);
             PopPeers peers = new PopPeers(lab);
             List<Application> applications = new ArrayList<>(List.of(
-                    grpc("java", peers.java("127.0.0.1:" + slavePort, "-Daccess.key=java", "-Dsecret.key=" + SECRET)),
+                    grpc(
+                            "java",
+                            peers.java(
+                                    "127.0.0.1:" + slavePort,
+                                    PopPeers.LONG_TIMEOUT,
+                                    "-Daccess.key=java",
+                                    "-Dsecret.key=" + SECRET)),
                     ours(ours)));
             Release.ofThisRun().forEach(release -> applications.add(remoting(release)));
             if (Boolean.getBoolean("long.runs")) {
