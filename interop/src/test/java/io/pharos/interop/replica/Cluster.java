@@ -31,7 +31,7 @@ final class Cluster implements AutoCloseable {
     final List<String> controllers = newAddresses();
     final List<String> grpcEndpoints = newAddresses();
     final String nameServers = String.join(";", newAddresses());
-    final Inspector inspector = new Inspector(nameServers);
+    final Inspector inspector = Inspector.withShortTimeout(nameServers);
     final List<Machine> machines = new ArrayList<>();
 
     private final List<Tmpfs> disks = new ArrayList<>();

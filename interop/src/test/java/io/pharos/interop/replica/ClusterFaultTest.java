@@ -152,7 +152,7 @@ class ClusterFaultTest {
         cluster.awaitRepaired();
         cluster.machines.forEach(traffic::assertStored);
         for (ReplicaState state : ReplicaState.values()) {
-            Inspector.eventually("equal state").untilAsserted(() -> state.assertEqual(cluster));
+            Inspector.nowOrEventually("equal state").untilAsserted(() -> state.assertEqual(cluster));
         }
         if (cluster.bucket().isPresent()) {
             TierOutage.assertTierIsIntact(cluster);

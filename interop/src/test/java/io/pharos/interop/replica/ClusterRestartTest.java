@@ -43,7 +43,7 @@ class ClusterRestartTest {
     private final Map<String, List<String>> brokers = Map.of("broker-a", addresses(), "broker-b", addresses());
     private final Map<String, List<String>> grpc = Map.of("broker-a", addresses(), "broker-b", addresses());
     private final Map<String, Server> servers = new HashMap<>();
-    private final Inspector inspector = new Inspector(String.join(";", nameServers.subList(0, MACHINES)));
+    private final Inspector inspector = Inspector.withShortTimeout(String.join(";", nameServers.subList(0, MACHINES)));
 
     @AfterEach
     void stop() {

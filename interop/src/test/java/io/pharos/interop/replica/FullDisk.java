@@ -16,7 +16,8 @@ enum FullDisk implements Fault {
             Cluster cluster = scene.cluster();
             Machine slave = scene.slave();
             Tmpfs crowded = slave.disk().orElseThrow();
-            long start = cluster.logStart(slave);
+            long start =
+                    Inspector.nowOrEventually("the log's start").until(() -> cluster.logStart(slave), read -> true);
             scene.traffic().sendBallast(240);
             // Deletion begins above 85 %. The rest leaves room for the loads and the snapshots meanwhile.
             long size = crowded.usedBytes() + 256 * MIB;

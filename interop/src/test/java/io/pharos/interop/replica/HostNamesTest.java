@@ -44,7 +44,7 @@ class HostNamesTest {
         writeHosts();
         start("one.test");
         List<ChildJvm> second = start("two.test");
-        try (Inspector inspector = new Inspector(hosts.get("one.test") + ":" + routes)) {
+        try (Inspector inspector = Inspector.withShortTimeout(hosts.get("one.test") + ":" + routes)) {
             awaitWhole(inspector);
 
             second.forEach(ChildJvm::kill);
@@ -54,6 +54,11 @@ class HostNamesTest {
             awaitWhole(inspector);
         }
         // Two controllers have a leader only if Ratis has found the new address.
+        // They lose it for a moment whenever one of them stalls.
+        Inspector.nowOrEventually("an election").untilAsserted(this::elect);
+    }
+
+    private void elect() throws IOException {
         ChildJvm command = pharos(List.of("broker", "elect", Inspector.GROUP, "--timeout", "30s", "-n", both(routes)));
         Inspector.eventually("the command").until(() -> !command.isAlive());
         assertThat(command.exitCode())

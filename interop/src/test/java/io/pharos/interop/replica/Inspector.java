@@ -52,9 +52,17 @@ final class Inspector implements AutoCloseable {
     }
 
     Inspector(String nameServers, @Nullable Credential credential) {
+        this(nameServers, credential, Duration.ofSeconds(30));
+    }
+
+    /** For tests that poll frozen or unreachable servers. They must repeat each request that fails. */
+    static Inspector withShortTimeout(String nameServers) {
+        return new Inspector(nameServers, null, Duration.ofSeconds(5));
+    }
+
+    private Inspector(String nameServers, @Nullable Credential credential, Duration timeout) {
         client = new AdminClient(
-                new AdminConfig(List.of(nameServers.split(";", -1)), Duration.ofSeconds(5), null, credential),
-                Clock.system());
+                new AdminConfig(List.of(nameServers.split(";", -1)), timeout, null, credential), Clock.system());
     }
 
     static ConditionFactory eventually(String what) {
@@ -63,6 +71,11 @@ final class Inspector implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
                 .conditionEvaluationListener(new SlowWaitLogger(what));
+    }
+
+    /** As {@link #eventually}, without the delay before the first check. */
+    static ConditionFactory nowOrEventually(String what) {
+        return eventually(what).pollDelay(Duration.ZERO);
     }
 
     BrokerClient broker(String address) {

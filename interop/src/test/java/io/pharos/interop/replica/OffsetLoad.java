@@ -1,10 +1,12 @@
 package io.pharos.interop.replica;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.interop.replica.Cluster.Machine;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Commits consumer offsets: continually in one queue, and once before each fault in another. */
 final class OffsetLoad extends SteppedLoad {
@@ -13,7 +15,7 @@ final class OffsetLoad extends SteppedLoad {
     private static final int QUIET_QUEUE = 1;
 
     private final Cluster cluster;
-    private long replicated = -1;
+    private volatile long replicated = -1;
 
     OffsetLoad(Clients clients) {
         super(Duration.ofMillis(200));
@@ -36,11 +38,18 @@ final class OffsetLoad extends SteppedLoad {
     @Override
     public void betweenFaults(Machine master) {
         Inspector.eventually("the offset from before the fault").untilAsserted(() -> assertStored(master));
-        replicated = Inspector.eventually("an offset commit")
-                .until(() -> commit(cluster.client(cluster.awaitRepaired()), QUIET_QUEUE), offset -> true);
-        // A failover may lose the commits of the last 0.1 s.
-        Inspector.eventually("the offset on all replicas")
-                .untilAsserted(() -> cluster.machines.forEach(this::assertStored));
+        // A failover may lose the commits of the last 0.1 s, and a stall can cause one now. Each new master gets a
+        // commit.
+        AtomicReference<Long> committedInEpoch = new AtomicReference<>();
+        Inspector.nowOrEventually("the offset on all replicas").untilAsserted(() -> {
+            Long epoch =
+                    requireNonNull(cluster.inspector.state().groups().get(0).epoch());
+            if (!epoch.equals(committedInEpoch.get())) {
+                replicated = commit(cluster.client(cluster.awaitRepaired()), QUIET_QUEUE);
+                committedInEpoch.set(epoch);
+            }
+            cluster.machines.forEach(this::assertStored);
+        });
     }
 
     @Override

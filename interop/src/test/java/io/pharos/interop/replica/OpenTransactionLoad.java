@@ -2,19 +2,27 @@ package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.Transaction;
 import io.pharos.client.producer.TransactionChecker;
 import io.pharos.interop.replica.Cluster.Machine;
 import io.pharos.protocol.extension.ListTransactions;
+import io.pharos.protocol.frame.ResponseCode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps one transaction open during each fault, and commits it afterwards. */
 final class OpenTransactionLoad implements Load {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenTransactionLoad.class);
     private static final String TOPIC = "transactions";
+    private static final Set<Integer> TEMPORARY = Set.of(
+            ResponseCode.SLAVE_NOT_AVAILABLE, ResponseCode.FLUSH_SLAVE_TIMEOUT, ResponseCode.SERVICE_NOT_AVAILABLE);
 
     private final Clients clients;
     private final Producer producer;
@@ -53,7 +61,15 @@ final class OpenTransactionLoad implements Load {
         if (transaction != null) {
             committed.add(Long.toString(number));
             deliveries.expect(Long.toString(number));
-            transaction.commit();
+            try {
+                transaction.commit();
+            } catch (UnavailableException | BrokerException unconfirmed) {
+                if (unconfirmed instanceof BrokerException refusal && !TEMPORARY.contains(refusal.code())) {
+                    throw refusal;
+                }
+                // A stall causes a timeout, or a failover of its own. The broker's check must then commit it.
+                LOG.info("commit not confirmed number=[{}] reason=[{}]", number, unconfirmed.toString());
+            }
         }
     }
 

@@ -82,9 +82,10 @@ class RollingUpgradeTest {
             slaves().forEach(slave -> switchTo(slave, CURRENT));
             switchTo(master, CURRENT);
             assertThat(group().featureLevel()).isEqualTo(1);
-            assertThat(run("config set --yes " + KEY + "=720"))
-                    .contains("72 -> 720")
-                    .doesNotContain("master only");
+            Inspector.nowOrEventually("feature level 2")
+                    .untilAsserted(() -> assertThat(run("config set --yes " + KEY + "=720"))
+                            .contains("72 -> 720")
+                            .doesNotContain("master only"));
             history.awaitMoreAcknowledged(20);
             history.halt();
             history.awaitAllConsumed();
@@ -143,11 +144,12 @@ class RollingUpgradeTest {
                                 true))
                 .hasMessageContaining("upgrade that replica");
         assertThat(run("doctor")).contains(slave.address, "is too old", "is never elected");
-        assertThat(run("cluster"))
-                .containsPattern(routes + " up 1 \\S+/2")
-                .containsPattern(controller + " leader \\S+/2")
-                .containsPattern("broker-a automatic .* 2 2\n")
-                .containsPattern("slave " + slave.address + " no .* unknown/1 ");
+        Inspector.nowOrEventually("the overview")
+                .untilAsserted(() -> assertThat(run("cluster"))
+                        .containsPattern(routes + " up 1 \\S+/2")
+                        .containsPattern(controller + " leader \\S+/2")
+                        .containsPattern("broker-a automatic .* 2 2\n")
+                        .containsPattern("slave " + slave.address + " no .* unknown/1 "));
         switchTo(slave, CURRENT);
     }
 

@@ -101,7 +101,7 @@ class StandaloneClusterTest {
     }
 
     private String run(String command) throws IOException {
-        ChildJvm child = lab.pharos((command + " -n " + nameServers).split(" ", -1));
+        ChildJvm child = lab.pharos((command + " --timeout 30s -n " + nameServers).split(" ", -1));
         Inspector.eventually(command).until(() -> !child.isAlive());
         return output(child);
     }
@@ -204,7 +204,7 @@ class StandaloneClusterTest {
                     Inspector.eventually("its registration")
                             .until(() -> new Discovery(inspector.client).broker("broker-b") != null);
                 } else if (!command.startsWith("export ")) {
-                    String printed = run(command.substring("pharos ".length()) + " --timeout 30s");
+                    String printed = run(command.substring("pharos ".length()));
                     expected.forEach(line -> assertThat(printed).as(command).contains(line));
                 }
             }
@@ -215,7 +215,8 @@ class StandaloneClusterTest {
     void masterRoleMovesWithoutAFailedSendAndFaultsAreShown() throws Exception {
         ChildJvm cluster = start();
         try (Inspector inspector = new Inspector(nameServers)) {
-            assertThat(run("doctor")).startsWith("No problems");
+            Inspector.nowOrEventually("no findings")
+                    .untilAsserted(() -> assertThat(run("doctor")).startsWith("No problems"));
             inspector.createTopic(Inspector.TOPIC);
             inspector.createTopic("apache");
             int stopped = handOverUnderLoad(inspector);
@@ -227,8 +228,12 @@ class StandaloneClusterTest {
                                     "--node " + stopped));
 
             String master = inspector.awaitHealthy(2);
-            assertThat(run("cluster")).contains("broker-a automatic", "master " + master + " yes", "DOWN", "FAILED");
-            assertThat(run("doctor")).contains("[controller]", "not running", "sends stop if one more fails");
+            Inspector.nowOrEventually("the stopped node")
+                    .untilAsserted(() -> assertThat(run("cluster"))
+                            .contains("broker-a automatic", "master " + master + " yes", "DOWN", "FAILED"));
+            Inspector.nowOrEventually("its findings")
+                    .untilAsserted(() -> assertThat(run("doctor"))
+                            .contains("[controller]", "not running", "sends stop if one more fails"));
             ChildJvm restarted = standalone("--node", Integer.toString(stopped));
             inspector.awaitHealthy(3);
             restarted.kill();
@@ -289,9 +294,11 @@ class StandaloneClusterTest {
         MqAdmin.Outcome election = mqAdmin.run(
                 nameServers, "electMaster", "-a", controller, "-c", "DefaultCluster", "-bn", "broker-a", "-b", "" + id);
         assertThat(election.out()).as(election.err()).contains("#BrokerMasterAddr\t" + target);
-        assertThat(mqAdmin.run(nameServers, "getSyncStateSet", "-a", controller, "-b", "broker-a")
-                        .out())
-                .contains("#MasterAddr\t" + target, "#SyncStateSetNums\t3");
+        Inspector.nowOrEventually("the whole sync state set")
+                .untilAsserted(
+                        () -> assertThat(mqAdmin.run(nameServers, "getSyncStateSet", "-a", controller, "-b", "broker-a")
+                                        .out())
+                                .contains("#MasterAddr\t" + target, "#SyncStateSetNums\t3"));
         Inspector.eventually("the elected master")
                 .until(() -> inspector.awaitHealthy(3).equals(target));
     }

@@ -72,7 +72,7 @@ final class Traffic implements AutoCloseable {
         for (int index = 0; index < loads.size(); index++) {
             Load load = loads.get(index);
             long earlier = before.get(index);
-            Inspector.eventually("progress of " + name(load)).until(() -> load.acknowledged() > earlier);
+            Inspector.nowOrEventually("progress of " + name(load)).until(() -> load.acknowledged() > earlier);
         }
     }
 
@@ -93,7 +93,7 @@ final class Traffic implements AutoCloseable {
             load.pause();
         }
         for (Load load : loads) {
-            Inspector.eventually("deliveries of " + name(load)).untilAsserted(load::assertDelivered);
+            Inspector.nowOrEventually("deliveries of " + name(load)).untilAsserted(load::assertDelivered);
         }
     }
 
@@ -104,9 +104,9 @@ final class Traffic implements AutoCloseable {
     /** Must be paused. */
     void assertStored(Machine replica) {
         for (Load load : loads) {
-            Inspector.eventually(name(load) + " on " + replica).untilAsserted(() -> load.assertStored(replica));
+            Inspector.nowOrEventually(name(load) + " on " + replica).untilAsserted(() -> load.assertStored(replica));
         }
-        Inspector.eventually("the large messages on " + replica)
+        Inspector.nowOrEventually("the large messages on " + replica)
                 .untilAsserted(() -> assertThat(cluster.inspector.records(replica.address(), BALLAST))
                         .map(record -> record.body().getLong())
                         .containsAll(unexpiredBallast));
