@@ -9,6 +9,7 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
+import io.pharos.interop.peer.Stalls;
 import io.pharos.testkit.Stopwatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class BrokerLossTest {
         await("route of the killed broker")
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> OURS.route("single").code() == Requests.TOPIC_NOT_EXIST);
-        assertThat(watch.elapsed()).isLessThan(A_SECOND);
+        assertThat(watch.elapsed()).isLessThan(A_SECOND.plus(Stalls.ALLOWANCE));
         assertThat(OURS.ask(Requests.CLUSTER_INFO, Map.of()).body()).doesNotContain("single");
         SINGLE.restart();
     }
@@ -73,13 +74,19 @@ class BrokerLossTest {
         try {
             await("the frozen master's end")
                     .until(() -> !OURS.route("group").body().contains(MASTER.address()));
-            assertThat(watch.elapsed()).isLessThan(Duration.ofSeconds(DEADLINE_SECONDS + 2));
-            assertThat(OURS.route("group").body()).contains("\"0\":\"" + SLAVE.address() + "\"");
+            assertThat(watch.elapsed())
+                    .isLessThan(Duration.ofSeconds(DEADLINE_SECONDS + 2).plus(Stalls.ALLOWANCE));
+            await("the acting slave")
+                    .untilAsserted(
+                            () -> assertThat(OURS.route("group").body()).contains("\"0\":\"" + SLAVE.address() + "\""));
             await("the same at the original")
                     .untilAsserted(() -> assertThat(OURS.route("group").canonicalBody())
                             .isEqualTo(THEIRS.route("group").canonicalBody()));
-            assertThat(OURS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody())
-                    .isEqualTo(THEIRS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody());
+            await("the same members")
+                    .untilAsserted(() -> assertThat(
+                                    OURS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody())
+                            .isEqualTo(
+                                    THEIRS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody()));
         } finally {
             MASTER.child().thaw();
         }

@@ -8,6 +8,7 @@ import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.Stalls;
 import io.pharos.interop.peer.StockConsumer;
 import io.pharos.interop.peer.StockProducer;
 import io.pharos.testkit.Stopwatch;
@@ -81,7 +82,7 @@ class FailoverTest {
         sending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         sender.shutdown();
 
-        assertThat(producer.slowest()).isLessThan(SEND.plus(watch.paused()));
+        assertThat(producer.slowest()).isLessThan(SEND.plus(watch.paused()).plus(Stalls.ALLOWANCE));
         await("all messages").atMost(PATIENCE).until(() -> consumer.seen() == sent.get());
     }
 

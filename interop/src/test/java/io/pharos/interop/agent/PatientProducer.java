@@ -22,9 +22,10 @@ class PatientProducer extends DefaultMQProducer {
         super(group, hook);
         setNamesrvAddr(nameServers);
         setSendMsgTimeout(PATIENCE_MILLIS);
+        setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
     }
 
-    /** Also connects to a name server, so that the first look at a route, which may take three seconds, is not a cold one. */
+    /** Also connects to a name server, so that the first send does not include a cold route query. */
     @Override
     public void start() throws MQClientException {
         super.start();

@@ -16,6 +16,7 @@ public final class PopAgent {
         List<String> seen = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(args[1]);
         consumer.setNamesrvAddr(args[0]);
+        consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.setClientRebalance(false);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(args[2], "*");

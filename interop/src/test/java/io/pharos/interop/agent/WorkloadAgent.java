@@ -156,6 +156,7 @@ public final class WorkloadAgent {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         };
         consumer.setMessageListener(listener);
+        consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.start();
     }
 }

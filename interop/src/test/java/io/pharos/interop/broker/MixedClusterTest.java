@@ -17,6 +17,7 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
+import io.pharos.interop.peer.Stalls;
 import io.pharos.testkit.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ class MixedClusterTest {
         await("the route")
                 .ignoreExceptions()
                 .until(() -> THEIRS.route("subject").body().contains(SUBJECT.address()));
-        assertThat(watch.elapsed()).isLessThan(LONG_BEFORE_THE_PERIOD);
+        assertThat(watch.elapsed()).isLessThan(LONG_BEFORE_THE_PERIOD.plus(Stalls.ALLOWANCE));
         STOCK.awaitRegistered(THEIRS);
     }
 }

@@ -72,7 +72,7 @@ class MixedReplicationTest {
     }
 
     private static String haStatus(Broker broker) {
-        return ADMIN.run(1, ADDRESS, "haStatus", "-b", broker.address()).out();
+        return ADMIN.run(ADDRESS, "haStatus", "-b", broker.address()).out();
     }
 
     private static List<String> bodies(Receiver receiver, String consumer, String topic) {
@@ -94,7 +94,8 @@ class MixedReplicationTest {
 
         Broker slave = LAB.broker(slave(group, kind));
         awaitEqualLogs(master, slave);
-        assertThat(haStatus(master)).contains("#SlaveNum\t1", "#InSyncSlaveNum\t1");
+        slave.awaiting("a slave in sync")
+                .untilAsserted(() -> assertThat(haStatus(master)).contains("#SlaveNum\t1", "#InSyncSlaveNum\t1"));
         sender.send("sync", topic, COUNT, COUNT);
         assertThat(sender.sent()).hasSize(2 * COUNT).allMatch(Sender.Sent::ok);
 

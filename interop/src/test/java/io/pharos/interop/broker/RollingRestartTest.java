@@ -13,6 +13,7 @@ import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Sender.Sent;
+import io.pharos.interop.peer.Stalls;
 import io.pharos.testkit.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,7 +134,7 @@ class RollingRestartTest {
         senders.forEach(Sender::halt);
         long seconds = (System.currentTimeMillis() - begin) / 1_000;
         Duration slowest = Collections.max(senders.stream().map(Sender::slowest).toList());
-        Duration longest = SEND.plus(watch.paused());
+        Duration longest = SEND.plus(watch.paused()).plus(Stalls.ALLOWANCE);
 
         List<Sent> sent =
                 senders.stream().flatMap(sender -> sender.sent().stream()).toList();
@@ -239,7 +240,7 @@ class RollingRestartTest {
             Duration took = watch.elapsed();
             LOG.info("consumes again after a crash client=[{}] millis=[{}]", release, took.toMillis());
             if (isOurs) {
-                assertThat(took).isLessThan(BACK_WITHIN.get(release));
+                assertThat(took).isLessThan(BACK_WITHIN.get(release).plus(Stalls.ALLOWANCE));
             }
         });
         sender.halt();

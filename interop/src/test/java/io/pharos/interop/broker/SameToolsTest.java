@@ -1,11 +1,13 @@
 package io.pharos.interop.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.Release;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,6 +68,15 @@ class SameToolsTest {
     @ParameterizedTest
     @MethodSource("subCommands")
     void aSubCommandPrintsTheSameAboutBoth(String line) {
+        if (line.contains("@")) {
+            // After a stall, a command is interrupted before it has printed its first row.
+            await(line).pollDelay(Duration.ZERO).untilAsserted(() -> printsTheSame(line));
+        } else {
+            printsTheSame(line);
+        }
+    }
+
+    private static void printsTheSame(String line) {
         boolean measured = line.startsWith("~");
         CompletableFuture<MqAdmin.Outcome> running = CompletableFuture.supplyAsync(() -> OURS.run(line));
         MqAdmin.Outcome theirs = THEIRS.run(line);

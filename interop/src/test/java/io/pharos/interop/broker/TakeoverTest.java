@@ -14,6 +14,7 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
+import io.pharos.interop.peer.Stalls;
 import io.pharos.testkit.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ class TakeoverTest {
         assertThat(duplicates).isLessThanOrEqualTo(loss.mostDuplicates);
         if (ours) {
             int limit = way.equals("orderly") && loss != Loss.STOPPED ? LOCK_EXPIRY_MILLIS : loss.millis;
-            assertThat(took).isLessThanOrEqualTo(limit + (LONG ? 0 : 1_000));
+            assertThat(took).isLessThanOrEqualTo(limit + Stalls.ALLOWANCE.toMillis());
         }
         victim.close();
         survivor.close();

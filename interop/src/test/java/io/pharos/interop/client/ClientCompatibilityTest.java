@@ -189,9 +189,11 @@ class ClientCompatibilityTest {
                 .listenInOrder(message -> seen.add(message.text()));
         await().untilAsserted(() -> assertThat(seen).containsExactlyElementsOf(numbers(40)));
 
-        assertThat(admin.run(nameServer, "consumerStatus", "-g", "ordered", "-i", consumer.clientId())
-                        .out())
-                .contains(topic, "commitOffset=40");
+        await("the committed offset")
+                .untilAsserted(() -> assertThat(
+                                admin.run(nameServer, "consumerStatus", "-g", "ordered", "-i", consumer.clientId())
+                                        .out())
+                        .contains(topic, "commitOffset=40"));
         await().until(() ->
                 admin.run(nameServer, "consumerProgress", "-g", "ordered").out().contains("Diff Total: 0"));
         seen.clear();

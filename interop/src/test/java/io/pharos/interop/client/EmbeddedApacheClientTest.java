@@ -53,6 +53,7 @@ class EmbeddedApacheClientTest {
         apache = new DefaultMQProducer("apache", true, null);
         apache.setNamesrvAddr(PHAROS.nameServer());
         apache.setSendMsgTimeout(TIMEOUT_MILLIS);
+        apache.setMqClientApiTimeout(TIMEOUT_MILLIS);
         apache.getDefaultMQProducerImpl()
                 .registerSendMessageHook(
                         RocketMqTelemetry.create(TELEMETRY.getOpenTelemetry()).newTracingSendMessageHook());
