@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Discovery;
-import io.pharos.admin.internal.drain.Blocker;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.message.QueueCursor;
@@ -70,7 +69,10 @@ class TimerHandoverTest {
         Drain drain = drain(source);
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(drain.step().blockers()).isEmpty());
-        assertThat(drain(source).step().blockers()).noneMatch(blocker -> blocker.kind() == Blocker.Kind.TIMER);
+        // Apache RocketMQ counts recalled timers as pending for a moment whenever it stores them again.
+        Drain resumed = drain(source);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(resumed.step().blockers()).isEmpty());
 
         List<ListTimers.Timer> moved = target.read(new ListTimers(TimerKey.FIRST), ListTimers::decodePage);
         assertThat(moved)
