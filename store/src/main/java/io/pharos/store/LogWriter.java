@@ -467,7 +467,6 @@ final class LogWriter {
     /** Where records are put together that are to be at an offset. */
     private WriteBuffer stagingFor(Segment segment, long at, int size) throws IOException {
         if (!settings.syncFlush()) {
-            segment.reserve(segment.index(at), size + RecordFormat.BLANK_BYTES);
             return unused(segment, at, size);
         }
         WriteBuffer last = staged.peekLast();
@@ -504,7 +503,7 @@ final class LogWriter {
             return;
         }
         try {
-            staging.write();
+            staging.append();
         } finally {
             keep(staging);
         }

@@ -15,6 +15,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +113,22 @@ class FullDiskTest {
             assertThat(store.logEnd()).isEqualTo(end);
             disk.setFull(false);
             assertThat(store.append(large, true).get().physicalOffset(0)).isEqualTo(StoreRig.SEGMENT);
+        }
+    }
+
+    @Test
+    void theWrittenPartOfARefusedBatchIsNotRecovered() throws Exception {
+        FaultyDisk disk = new FaultyDisk(folder);
+        try (MessageStore store = StoreRig.open(StoreRig.settings(disk.root()))) {
+            store.append(StoreRig.message("T", 0, "accepted"), true).get();
+            List<Message> batch = Collections.nCopies(30, StoreRig.message("T", 0, "x".repeat(1_000)));
+            disk.setFull(true);
+            assertThatThrownBy(() -> store.appendAll(batch, true)).hasMessageContaining("No space left");
+            StoreRig.copy(folder, elsewhere.resolve("killed"));
+            disk.setFull(false);
+        }
+        try (MessageStore killed = StoreRig.open(StoreRig.settings(elsewhere.resolve("killed")))) {
+            assertThat(StoreRig.bodies(killed, "T", 0)).containsExactly("accepted");
         }
     }
 

@@ -136,29 +136,47 @@ public final class Segment {
         return retired && holders.get() == 0;
     }
 
-    /**
-     * Makes sure that there is room on the disk for what is about to be written, and for some more: a full disk would take
-     * half of it, which a start would find behind the log's end. The writer's alone.
-     *
-     * @param from index behind the last record
-     * @throws IOException when the disk is full; nothing has changed then
-     */
-    public void reserve(int from, int bytes) throws IOException {
-        int wanted = Math.min(size, from + bytes);
-        if (wanted <= reserved) {
-            return;
+    /** Allocates pages for many small writes at once, which costs the kernel less than one page at a time. */
+    private void reserve(int from, int bytes) throws IOException {
+        if (from + bytes > reserved) {
+            int begin = Math.max(reserved, from);
+            int end = (int) Math.min(size, (long) begin + RESERVED_AHEAD);
+            writeZeros(begin, end);
+            reserved = end;
         }
-        int start = Math.max(reserved, from);
-        int end = Math.min(size, Math.max(wanted, start + RESERVED_AHEAD));
-        for (int at = start; at < end; at += ZEROS.capacity()) {
-            write(ZEROS.slice(0, Math.min(end - at, ZEROS.capacity())), at);
+    }
+
+    private void writeZeros(int from, int to) throws IOException {
+        for (int at = from; at < to; at += Math.min(to - at, ZEROS.capacity())) {
+            write(ZEROS.slice(0, Math.min(to - at, ZEROS.capacity())), at);
         }
-        reserved = end;
     }
 
     /** Writes bytes, which the mapping has at once: both are the same pages of the system's cache. */
     public void write(ByteBuffer bytes, int at) throws IOException {
         FileWrites.write(channel(), bytes, at);
+    }
+
+    /**
+     * Writes records at the end of the log while readers use the mapping. A full disk may take a part of them, which is
+     * overwritten with zeros, so that recovery does not find records that were refused.
+     */
+    public void append(ByteBuffer bytes, int at) throws IOException {
+        int length = bytes.remaining();
+        if (length < RESERVED_AHEAD / 4) {
+            reserve(at, length);
+        }
+        try {
+            write(bytes, at);
+        } catch (IOException failure) {
+            try {
+                writeZeros(at, at + length);
+            } catch (IOException second) {
+                // Expected on a full disk, once the zeros have covered all that it took.
+                failure.addSuppressed(second);
+            }
+            throw failure;
+        }
     }
 
     /** Writes bytes at the end of the log. A failed write leaves nothing that recovery could take for records. */

@@ -54,6 +54,11 @@ public final class WriteBuffer {
         return bytes.capacity();
     }
 
+    /** Writes all bytes, or leaves none of them in the log. */
+    public void append() throws IOException {
+        segment.append(bytes.slice(0, (int) (end - from)), segment.index(from));
+    }
+
     /** Hands all bytes to the system; they are on the disk after {@link Segment#sync()}. */
     public void write() throws IOException {
         segment.write(bytes.slice(0, (int) (end - from)), segment.index(from));
