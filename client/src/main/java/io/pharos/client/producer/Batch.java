@@ -16,6 +16,8 @@ final class Batch {
 
     static final int NEW_TOPIC_QUEUES = 4;
 
+    private static final String BATCH_PROPERTIES = MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
+
     final List<PendingSend> sends;
     final Lane lane;
     final MessageQueue queue;
@@ -41,8 +43,7 @@ final class Batch {
         boolean single = sends.size() == 1;
         // A topic that is its own template cannot be created.
         String template = settings.autoCreateTopics() ? TEMPLATE_TOPIC : queue.topic();
-        String properties =
-                single ? first.properties() : MessageProperties.format(Map.of(MessageProperties.WAIT, "true"));
+        String properties = single ? first.properties() : BATCH_PROPERTIES;
         return new SendMessage(
                 single ? SendMessage.Form.SHORT : SendMessage.Form.BATCH,
                 settings.group(),

@@ -2,11 +2,15 @@ package io.pharos.client.producer;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The requests in flight to one broker for one topic, and its recent failures. Not thread-safe. */
 final class BrokerWindow {
     /** Messages that arrive while this many requests are in flight wait for a response, and so form a batch. */
     private static final int MAX_PARTIAL_BATCHES = 2;
+
+    /** With this many requests of all topics in flight the brokers have enough to do, and one partial batch is enough. */
+    private static final int BUSY_PRODUCER_REQUESTS = 16;
 
     private static final int MAX_REQUESTS = 64;
     private static final int MAX_BYTES = 2 << 20;
@@ -14,18 +18,21 @@ final class BrokerWindow {
     private static final long AVOID_NANOS = Duration.ofSeconds(5).toNanos();
 
     final String address;
+    private final AtomicInteger producerRequests;
     private int turn = ThreadLocalRandom.current().nextInt(1 << 16);
     private int requests;
     private long bytes;
     private boolean failing;
     private long failedNanos;
 
-    BrokerWindow(String address) {
+    BrokerWindow(String address, AtomicInteger producerRequests) {
         this.address = address;
+        this.producerRequests = producerRequests;
     }
 
     boolean hasCapacity(boolean fullBatch) {
-        return bytes < MAX_BYTES && requests < (fullBatch && !failing ? MAX_REQUESTS : MAX_PARTIAL_BATCHES);
+        int partialBatches = producerRequests.get() < BUSY_PRODUCER_REQUESTS ? MAX_PARTIAL_BATCHES : 1;
+        return bytes < MAX_BYTES && requests < (fullBatch && !failing ? MAX_REQUESTS : partialBatches);
     }
 
     boolean isBackingOff(long nowNanos) {
@@ -45,11 +52,13 @@ final class BrokerWindow {
 
     void started(int requestBytes) {
         requests++;
+        producerRequests.incrementAndGet();
         bytes += requestBytes;
     }
 
     void ended(int requestBytes) {
         requests--;
+        producerRequests.decrementAndGet();
         bytes -= requestBytes;
     }
 

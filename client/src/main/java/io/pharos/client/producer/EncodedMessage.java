@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A message in wire form. Thousands wait at a time, and the garbage collector copies each of their objects, so one array holds
- * the id, the body and the properties.
+ * the body and the properties.
  *
  * @param entry in the format of {@link BatchBody}; never changed
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record EncodedMessage(
+        String id,
         byte[] entry,
         int bodyBytes,
         int sysFlag,
@@ -32,22 +33,24 @@ record EncodedMessage(
 
     private static final int BODY_LENGTH_AT = 16;
     private static final int BODY_AT = 20;
-    private static final int ID_IN_PROPERTIES = MessageProperties.UNIQUE_KEY.length() + 1;
+    private static final byte[] ID_NAME =
+            (MessageProperties.UNIQUE_KEY + MessageProperties.BETWEEN).getBytes(StandardCharsets.US_ASCII);
+
+    /** The size of the unique key with its name and separators. */
+    static final int ID_PROPERTY_BYTES = ID_NAME.length + MessageIds.LENGTH + 1;
 
     /**
      * Magic, checksum and user flag are 0.
      *
-     * @param properties UTF-8, starting with the unique key
+     * @param properties UTF-8, without the unique key
      */
-    static byte[] entryOf(ByteBuffer body, byte[] properties) {
-        ByteBuffer entry = ByteBuffer.allocate(BODY_AT + body.remaining() + Short.BYTES + properties.length);
+    static byte[] entryOf(ByteBuffer body, String id, byte[] properties) {
+        int propertyBytes = ID_PROPERTY_BYTES + properties.length;
+        ByteBuffer entry = ByteBuffer.allocate(BODY_AT + body.remaining() + Short.BYTES + propertyBytes);
         entry.putInt(entry.capacity()).position(BODY_LENGTH_AT);
-        entry.putInt(body.remaining()).put(body);
-        return entry.putShort((short) properties.length).put(properties).array();
-    }
-
-    String id() {
-        return new String(entry, propertiesAt() + ID_IN_PROPERTIES, MessageIds.LENGTH, StandardCharsets.ISO_8859_1);
+        entry.putInt(body.remaining()).put(body).putShort((short) propertyBytes);
+        entry.put(ID_NAME).put(id.getBytes(StandardCharsets.ISO_8859_1)).put((byte) MessageProperties.END);
+        return entry.put(properties).array();
     }
 
     /** Compressed as {@code sysFlag} says. */

@@ -66,8 +66,10 @@ final class MessageEncoder {
         }
         long now = clock.wallMillis();
         int bodyBytes = body.remaining();
+        String id = ids.next(now);
         return new EncodedMessage(
-                EncodedMessage.entryOf(body, properties(message, ids.next(now), half)),
+                id,
+                EncodedMessage.entryOf(body, id, properties(message, half)),
                 bodyBytes,
                 half ? sysFlag | SysFlag.PREPARED : sysFlag,
                 now,
@@ -88,9 +90,8 @@ final class MessageEncoder {
                 || message.deliveryTime().isPresent();
     }
 
-    private byte[] properties(Message message, String id, boolean half) {
-        StringBuilder text = new StringBuilder(64);
-        MessageProperties.append(text, MessageProperties.UNIQUE_KEY, id);
+    private byte[] properties(Message message, boolean half) {
+        StringBuilder text = new StringBuilder(32);
         message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
         message.orderingKey().ifPresent(key -> MessageProperties.append(text, "__SHARDINGKEY", key));
         if (!message.keys().isEmpty()) {
@@ -116,8 +117,9 @@ final class MessageEncoder {
         }
         message.properties().forEach((name, value) -> MessageProperties.append(text, name, value));
         byte[] bytes = text.toString().getBytes(UTF_8);
-        if (bytes.length > MAX_PROPERTY_BYTES) {
-            throw new InvalidArgumentException("tag, keys and properties have " + bytes.length + " bytes, the limit is "
+        int size = EncodedMessage.ID_PROPERTY_BYTES + bytes.length;
+        if (size > MAX_PROPERTY_BYTES) {
+            throw new InvalidArgumentException("tag, keys and properties have " + size + " bytes, the limit is "
                     + MAX_PROPERTY_BYTES + "; move data into the body");
         }
         return bytes;

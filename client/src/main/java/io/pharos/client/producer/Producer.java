@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ public final class Producer implements AutoCloseable {
     private static final Duration ROUTE_IDLE_TIME = Duration.ofMinutes(5);
 
     private final Map<String, TopicSender> topics = new ConcurrentHashMap<>();
+    private final AtomicInteger requestsInFlight = new AtomicInteger();
     private final ClientContext context;
     private final Observer observer;
     private final ProducerSettings settings;
@@ -376,7 +378,8 @@ public final class Producer implements AutoCloseable {
         TopicSender known = topics.get(topic);
         return known != null
                 ? known
-                : topics.computeIfAbsent(topic, name -> new TopicSender(name, context, settings, rpc, completions));
+                : topics.computeIfAbsent(
+                        topic, name -> new TopicSender(name, context, settings, rpc, completions, requestsInFlight));
     }
 
     private void releaseRoutes() {

@@ -7,13 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Round robin over a topic's writable queues, skipping brokers that are busy or have just failed. Not thread-safe. */
 final class QueueSelector {
+    private final AtomicInteger producerRequests;
     private Map<String, BrokerWindow> brokers = Map.of();
     private List<MessageQueue> queues = List.of();
     private int next = ThreadLocalRandom.current().nextInt(1 << 16);
+
+    /** Takes the count of the requests in flight that all topics of the producer share. */
+    QueueSelector(AtomicInteger producerRequests) {
+        this.producerRequests = producerRequests;
+    }
 
     void update(Route route) {
         Map<String, BrokerWindow> updated = new HashMap<>();
@@ -21,7 +28,9 @@ final class QueueSelector {
             updated.computeIfAbsent(queue.brokerName(), name -> {
                 String address = Objects.requireNonNull(route.master(name));
                 BrokerWindow known = brokers.get(name);
-                return known != null && known.address.equals(address) ? known : new BrokerWindow(address);
+                return known != null && known.address.equals(address)
+                        ? known
+                        : new BrokerWindow(address, producerRequests);
             });
         }
         brokers = updated;

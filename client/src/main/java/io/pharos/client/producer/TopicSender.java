@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ final class TopicSender {
     private final Lane unordered = new Lane();
     private final OrderedLanes ordered = new OrderedLanes();
     private final GroupLanes tied = new GroupLanes();
-    private final QueueSelector selector = new QueueSelector();
+    private final QueueSelector selector;
     private final Map<Batch, CompletableFuture<?>> inFlight = new HashMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
 
@@ -73,7 +74,14 @@ final class TopicSender {
     private boolean ticking;
     private int pending;
 
-    TopicSender(String topic, ClientContext context, ProducerSettings settings, Rpc rpc, Completions completions) {
+    TopicSender(
+            String topic,
+            ClientContext context,
+            ProducerSettings settings,
+            Rpc rpc,
+            Completions completions,
+            AtomicInteger producerRequests) {
+        selector = new QueueSelector(producerRequests);
         this.topic = topic;
         this.context = context;
         this.settings = settings;

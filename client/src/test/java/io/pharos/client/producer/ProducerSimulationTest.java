@@ -71,6 +71,23 @@ class ProducerSimulationTest {
     }
 
     @Test
+    void producerThatIsBusyWithManyTopicsWaitsForLargerBatches() {
+        for (int topic = 0; topic < 16; topic++) {
+            cluster.route("other" + topic, Map.of("a", 6));
+            var unused = send(Message.of("other" + topic, "x"));
+        }
+        cluster.route(Map.of("a", 6));
+        for (int i = 0; i < 100; i++) {
+            var unused = send(PLAIN);
+        }
+        cluster.calls.get(16).respond(STORED);
+
+        assertThat(cluster.calls.subList(16, cluster.calls.size()))
+                .extracting(call -> bodies(call).size())
+                .containsExactly(1, 99);
+    }
+
+    @Test
     void routeOfAnUnusedTopicIsReleasedAndFetchedAgain() {
         cluster.route(Map.of("a", 6));
         cluster.brokers = call -> call.respond(STORED);
