@@ -26,8 +26,6 @@ public final class BenchMain implements Callable<Integer> {
                     + "register-same-topics,register-deflated,register-one-changed,storm,watch,probe,paired,memory,start,idle";
     private static final String BROKER_WORKS =
             "start,idle,send-1x1,send-16x8,batch-16x8,pull-4,deliver-1000,deliver-5000,groups,sync-16x8,crash";
-    private static final String BEGIN = "<!-- results: written by bench/run -->";
-    private static final String END = "<!-- end of results -->";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -168,17 +166,7 @@ public final class BenchMain implements Callable<Integer> {
         Path file = root.resolve("bench/results/measurements.csv");
         Results results = Results.read(file).with(fresh);
         results.write(file);
-        Report report = new Report(results);
-        Files.writeString(root.resolve("bench/results/results.md"), report.markdown());
-        Files.writeString(root.resolve("docs/benchmarks.svg"), new Plot(results).svg());
-        Path page = root.resolve("docs/benchmarks.md");
-        String text = Files.readString(page);
-        int from = text.indexOf(BEGIN);
-        int to = text.indexOf(END);
-        if (from < 0 || to < from) {
-            throw new IOException(page + " lacks the markers of the results");
-        }
-        Files.writeString(
-                page, text.substring(0, from) + BEGIN + "\n\n" + report.summary() + "\n" + text.substring(to));
+        Files.writeString(root.resolve("bench/results/results.md"), new Report(results).markdown());
+        Files.writeString(root.resolve("bench/results/nameserver.svg"), new Plot(results).svg());
     }
 }

@@ -31,6 +31,7 @@ public final class ClientBenchmark implements Callable<Integer> {
 
     private static final String NO_LINGER = "Kafka, linger.ms=0";
     private static final String FLOOR = "Floor";
+    private static final int COLD_READS = 8;
     private static final int SMALL_PER_LARGE = 3;
     private static final List<String> COLUMNS = List.of("Pharos", "Kafka", NO_LINGER, "Pulsar", FLOOR);
 
@@ -172,7 +173,7 @@ public final class ClientBenchmark implements Callable<Integer> {
         record(FLOOR, round, Map.of(load.name() + ": messages/s", Floor.rate(count, load.bodyBytes())));
     }
 
-    /** Each round reads another topic after a restart. */
+    /** Each round reads other topics after a restart. The first read also pays for a JVM that has compiled nothing yet. */
     private void readCold(List<MessagingSystem> systems) throws IOException {
         ProduceLoad load = ProduceLoad.MANY_TOPICS;
         List<String> topics = load.topicNames("cold");
@@ -183,10 +184,16 @@ public final class ClientBenchmark implements Callable<Integer> {
         for (int round = -warmUp; round < rounds; round++) {
             for (MessagingSystem system : systems) {
                 system.restartCold();
-                record(
-                        system.name(),
-                        round,
-                        ClientWorkloads.consumeCold(system, topics.get(round + warmUp), messages / topics.size()));
+                for (int read = 1; read <= COLD_READS; read++) {
+                    // Neighboring topics share pages of Pharos's log, so these are far apart.
+                    String topic = topics.get((round + warmUp + read * topics.size() / COLD_READS) % topics.size());
+                    String name = "read one of 64 topics from a cold disk, number " + read + " after a restart";
+                    Map<String, Double> values =
+                            ClientWorkloads.consumeCold(system, name, topic, messages / topics.size());
+                    if (read == 1 || read == COLD_READS) {
+                        record(system.name(), round, values);
+                    }
+                }
             }
         }
     }

@@ -20,16 +20,16 @@ final class ClientWorkloads {
     private ClientWorkloads() {}
 
     /** Reads one topic that the page cache lacks. Timing starts at the first message. */
-    static Map<String, Double> consumeCold(MessagingSystem system, String topic, int messages) {
+    static Map<String, Double> consumeCold(MessagingSystem system, String name, String topic, int messages) {
         long pid = system.serverPids().get(0);
         long readBefore = ProcessCost.readBytes(pid);
         try (MessagingSystem.Receiver receiver = system.receiver(topic)) {
             int remaining = messages - receive(receiver, 1, body -> {});
             long start = System.nanoTime();
             return Map.of(
-                    "read one of 64 topics, cold: messages/s",
+                    name + ": messages/s",
                     receive(receiver, remaining, body -> {}) * 1e9 / (System.nanoTime() - start),
-                    "read one of 64 topics, cold: disk bytes per body byte",
+                    name + ": disk bytes per body byte",
                     (ProcessCost.readBytes(pid) - readBefore) / ((double) messages * BODY_BYTES));
         }
     }

@@ -68,16 +68,10 @@ final class Report {
         this.results = results;
     }
 
-    /** The targets alone. */
-    String summary() {
+    String markdown() {
         StringBuilder text = new StringBuilder();
         targets(text);
         limits(text);
-        return text.toString();
-    }
-
-    String markdown() {
-        StringBuilder text = new StringBuilder(summary());
         for (String work : WORKS) {
             if (!results.sizes(work).isEmpty()) {
                 Tables.details(text, results, work);
