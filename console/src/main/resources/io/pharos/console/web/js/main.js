@@ -1,5 +1,5 @@
 import { h, render } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { ApiError, request, Session } from "./api.js";
 import { Broker } from "./pages/broker.js";
 import { Brokers } from "./pages/brokers.js";
@@ -45,7 +45,7 @@ function page() {
 function App({ initialUser }) {
     const [user, setUser] = useState(initialUser);
     const [, setRevision] = useState(0);
-    useEffect(() => {
+    useLayoutEffect(() => {
         const rerender = () => setRevision((revision) => revision + 1);
         addEventListener("popstate", rerender);
         addEventListener("pharos:preferences", rerender);

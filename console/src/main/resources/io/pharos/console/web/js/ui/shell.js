@@ -1,5 +1,5 @@
 import { h } from "preact";
-import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { request, Session } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
@@ -92,8 +92,9 @@ export function Shell({ children }) {
     const [help, setHelp] = useState(false);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
     const [section = "overview", name] = segments();
-    useEffect(() => listenForShortcuts(() => setHelp(true)), []);
-    useEffect(() => {
+    useLayoutEffect(() => listenForShortcuts(() => setHelp(true)), []);
+    // A later effect would take the focus from a field that the user has already started to type in.
+    useLayoutEffect(() => {
         main.current?.focus({ preventScroll: true });
         scrollTo(0, 0);
     }, [section, name]);
