@@ -12,17 +12,26 @@ import java.util.List;
  *
  * @param isDeduplicated whether the topic has a deduplication window on that broker
  * @param receipts one for each message if any was a duplicate; otherwise empty
+ * @param offsetIds of the messages; empty unless a trace record needs them
  */
-record Acknowledgement(SendMessage.Answer answer, boolean isDeduplicated, List<Deduplication.Receipt> receipts) {
+record Acknowledgement(
+        SendMessage.Answer answer,
+        boolean isDeduplicated,
+        List<Deduplication.Receipt> receipts,
+        List<String> offsetIds) {
 
-    static Acknowledgement of(ExtFields fields, int messages) {
+    static Acknowledgement of(ExtFields fields, int messages, boolean isTraced) {
         List<Deduplication.Receipt> receipts = Deduplication.decodeReceipts(fields);
         if (!receipts.isEmpty() && receipts.size() != messages) {
             throw new IllegalArgumentException(
                     "the response has " + receipts.size() + " receipts for " + messages + " messages");
         }
+        SendMessage.Answer answer = SendMessage.Answer.from(fields);
         return new Acknowledgement(
-                SendMessage.Answer.from(fields), fields.get(Deduplication.WINDOW_FIELD) != null, receipts);
+                answer,
+                fields.get(Deduplication.WINDOW_FIELD) != null,
+                receipts,
+                isTraced ? List.of(answer.msgId().split(",", -1)) : List.of());
     }
 
     /** Where a message of the request was first stored. */

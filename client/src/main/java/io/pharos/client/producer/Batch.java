@@ -24,6 +24,10 @@ final class Batch {
     final BrokerWindow broker;
     final long startNanos;
     final int bytes;
+    final boolean hasSynchronous;
+
+    /** How many of its messages have failed while the request was in flight. */
+    int expired;
 
     Batch(List<PendingSend> sends, Lane lane, MessageQueue queue, BrokerWindow broker, long startNanos) {
         this.sends = sends;
@@ -32,10 +36,13 @@ final class Batch {
         this.broker = broker;
         this.startNanos = startNanos;
         int total = 0;
+        boolean synchronous = false;
         for (PendingSend send : sends) {
-            total += send.message.wireBytes();
+            total += send.wireBytes;
+            synchronous |= send.synchronous;
         }
         bytes = total;
+        hasSynchronous = synchronous;
     }
 
     SendMessage toRequest(ProducerSettings settings) {
@@ -63,9 +70,18 @@ final class Batch {
     }
 
     private ByteBuffer body() {
-        ByteBuffer body = ByteBuffer.allocate(bytes);
-        for (PendingSend send : sends) {
-            body.put(send.message.entry());
+        // Short loops of their own let the cache misses of many messages overlap.
+        byte[][] entries = new byte[sends.size()][];
+        for (int i = 0; i < entries.length; i++) {
+            entries[i] = sends.get(i).message.entry();
+        }
+        int length = 0;
+        for (byte[] entry : entries) {
+            length += entry.length;
+        }
+        ByteBuffer body = ByteBuffer.allocate(length);
+        for (byte[] entry : entries) {
+            body.put(entry);
         }
         return body.flip();
     }
@@ -81,26 +97,30 @@ final class Batch {
                 all.recallHandle());
     }
 
-    /** Gives a receipt to each message that has not expired meanwhile, and returns those messages. */
-    List<PendingSend> acknowledge(String topic, Acknowledgement acknowledgement) {
+    /**
+     * Gives a receipt to each message of a range that has not expired meanwhile, and returns those messages. It needs no lock once the
+     * request has ended, because only this batch still refers to them.
+     */
+    List<PendingSend> acknowledge(String topic, Acknowledgement acknowledgement, int from, int to) {
         SendMessage.Answer response = acknowledgement.answer();
         int queueId = sends.get(0).message.prioritized() ? response.queueId() : queue.queueId();
         MessageQueue stored = new MessageQueue(topic, queue.brokerName(), queueId);
-        // Only a trace record needs each message's own offset id.
-        List<String> offsetIds = sends.get(0).observed == null
-                ? List.of()
-                : List.of(response.msgId().split(",", -1));
-        List<PendingSend> acknowledged = new ArrayList<>(sends.size());
-        for (int i = 0; i < sends.size(); i++) {
+
+        List<String> offsetIds = acknowledgement.offsetIds();
+        int unfinished = 0;
+        for (int i = from; i < to; i++) {
+            unfinished += sends.get(i).finished ? 0 : 1;
+        }
+        boolean delayed = sends.get(0).message.delayed();
+        List<PendingSend> acknowledged = new ArrayList<>(unfinished);
+        for (int i = from; i < to; i++) {
             PendingSend send = sends.get(i);
             if (!send.finished) {
+                String id = MessageIds.text(send.idPrefix, send.idCounter);
                 send.receipt = acknowledgement.receipts().isEmpty()
                         ? new SendReceipt(
-                                send.message.id(),
-                                stored,
-                                send.message.delayed() ? -1 : response.queueOffset() + i,
-                                response.recallHandle())
-                        : acknowledgement.firstReceipt(i, send.message.id(), stored);
+                                id, stored, delayed ? -1 : response.queueOffset() + i, response.recallHandle())
+                        : acknowledgement.firstReceipt(i, id, stored);
                 send.response = offsetIds.size() == sends.size() ? withOffsetId(response, offsetIds.get(i)) : response;
                 send.storedAt = broker.address;
                 acknowledged.add(send);

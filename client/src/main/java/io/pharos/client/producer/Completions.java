@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Completes the futures of sends, keeping application callbacks off the network thread. Thread-safe. */
 final class Completions {
+    /** So many stay in the CPU's cache from their receipt to their callback. */
+    private static final int SENDS_AT_ONCE = 64;
+
     private final SendBuffer buffer;
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(this::newThread);
     private volatile @Nullable Thread callbackThread;
@@ -32,6 +35,16 @@ final class Completions {
         if (!asynchronous.isEmpty()) {
             callbacks.execute(() -> buffer.complete(asynchronous));
         }
+    }
+
+    /** For asynchronous sends. Their receipts are made on the callback thread, which is the one that reads them. */
+    void acknowledgeLater(Batch batch, String topic, Acknowledgement response) {
+        callbacks.execute(() -> {
+            int count = batch.sends.size();
+            for (int from = 0; from < count; from += SENDS_AT_ONCE) {
+                buffer.complete(batch.acknowledge(topic, response, from, Math.min(count, from + SENDS_AT_ONCE)));
+            }
+        });
     }
 
     /** The same result, completed on the callback thread. */

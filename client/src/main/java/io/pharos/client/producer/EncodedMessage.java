@@ -2,7 +2,10 @@ package io.pharos.client.producer;
 
 import io.pharos.protocol.message.BatchBody;
 import io.pharos.protocol.message.MessageProperties;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -18,7 +21,7 @@ import java.nio.charset.StandardCharsets;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record EncodedMessage(
-        String id,
+        MessageIds.Id id,
         byte[] entry,
         int bodyBytes,
         int sysFlag,
@@ -31,6 +34,7 @@ record EncodedMessage(
     /** No int has this value. */
     static final long NO_HASH = Long.MIN_VALUE;
 
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int BODY_LENGTH_AT = 16;
     private static final int BODY_AT = 20;
     private static final byte[] ID_NAME =
@@ -44,13 +48,23 @@ record EncodedMessage(
      *
      * @param properties UTF-8, without the unique key
      */
-    static byte[] entryOf(ByteBuffer body, String id, byte[] properties) {
+    static byte[] entryOf(ByteBuffer body, MessageIds.Id id, byte[] properties) {
         int propertyBytes = ID_PROPERTY_BYTES + properties.length;
-        ByteBuffer entry = ByteBuffer.allocate(BODY_AT + body.remaining() + Short.BYTES + propertyBytes);
-        entry.putInt(entry.capacity()).position(BODY_LENGTH_AT);
-        entry.putInt(body.remaining()).put(body).putShort((short) propertyBytes);
-        entry.put(ID_NAME).put(id.getBytes(StandardCharsets.ISO_8859_1)).put((byte) MessageProperties.END);
-        return entry.put(properties).array();
+        int bodyBytes = body.remaining();
+        byte[] entry = new byte[BODY_AT + bodyBytes + Short.BYTES + propertyBytes];
+        INTS.set(entry, 0, entry.length);
+        INTS.set(entry, BODY_LENGTH_AT, bodyBytes);
+        body.get(entry, BODY_AT, bodyBytes);
+        int at = BODY_AT + bodyBytes;
+        entry[at++] = (byte) (propertyBytes >>> Byte.SIZE);
+        entry[at++] = (byte) propertyBytes;
+        System.arraycopy(ID_NAME, 0, entry, at, ID_NAME.length);
+        at += ID_NAME.length;
+        MessageIds.write(id.prefix(), id.counter(), entry, at);
+        at += MessageIds.LENGTH;
+        entry[at++] = MessageProperties.END;
+        System.arraycopy(properties, 0, entry, at, properties.length);
+        return entry;
     }
 
     /** Compressed as {@code sysFlag} says. */
@@ -68,10 +82,5 @@ record EncodedMessage(
 
     boolean isOrdered() {
         return orderingHash != NO_HASH;
-    }
-
-    /** Its size in a batch. */
-    int wireBytes() {
-        return entry.length;
     }
 }

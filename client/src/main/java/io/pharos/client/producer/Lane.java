@@ -1,7 +1,7 @@
 package io.pharos.client.producer;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,25 +40,25 @@ final class Lane {
 
     /** Removes the first message and those after it that can share its request. */
     List<PendingSend> takeBatch(int maxBytes) {
-        PendingSend first = takeFirst();
-        List<PendingSend> batch = new ArrayList<>();
-        batch.add(first);
-        int size = first.message.wireBytes();
-        while (!first.solo && !waiting.isEmpty()) {
-            PendingSend next = waiting.getFirst();
-            size += next.message.wireBytes();
-            if (size > maxBytes || next.solo || next.message.sysFlag() != first.message.sysFlag()) {
+        PendingSend first = waiting.getFirst();
+        int count = 0;
+        int size = 0;
+        // Waiting messages have left the CPU's cache. In a loop that only reads, their cache misses overlap.
+        for (PendingSend next : waiting) {
+            if (count > 0
+                    && (size + next.wireBytes > maxBytes || first.solo || next.solo || next.sysFlag != first.sysFlag)) {
                 break;
             }
-            batch.add(takeFirst());
+            size += next.wireBytes;
+            count++;
         }
-        return batch;
-    }
-
-    PendingSend takeFirst() {
-        PendingSend send = waiting.removeFirst();
-        count(send, -1);
-        return send;
+        PendingSend[] batch = new PendingSend[count];
+        for (int i = 0; i < count; i++) {
+            batch[i] = waiting.removeFirst();
+        }
+        bytes -= size;
+        solos -= first.solo ? 1 : 0;
+        return Arrays.asList(batch);
     }
 
     void forEach(Consumer<PendingSend> action) {
@@ -78,7 +78,7 @@ final class Lane {
     }
 
     private void count(PendingSend send, int sign) {
-        bytes += (long) sign * send.message.wireBytes();
+        bytes += (long) sign * send.wireBytes;
         solos += send.solo ? sign : 0;
     }
 }

@@ -19,6 +19,8 @@ final class MessageEncoder {
 
     private static final int ALMOST_A_MILLI = 999_999;
 
+    private static final byte[] NO_PROPERTIES = {};
+
     private final ProducerSettings settings;
     private final Clock clock;
     private final MessageIds ids = new MessageIds(ZoneId.systemDefault());
@@ -66,7 +68,7 @@ final class MessageEncoder {
         }
         long now = clock.wallMillis();
         int bodyBytes = body.remaining();
-        String id = ids.next(now);
+        MessageIds.Id id = ids.next(now);
         return new EncodedMessage(
                 id,
                 EncodedMessage.entryOf(body, id, properties(message, half)),
@@ -90,7 +92,18 @@ final class MessageEncoder {
                 || message.deliveryTime().isPresent();
     }
 
+    private static boolean isPlain(Message message) {
+        return message.tag().isEmpty()
+                && message.orderingKey().isEmpty()
+                && message.keys().isEmpty()
+                && message.properties().isEmpty()
+                && !isDelayed(message);
+    }
+
     private byte[] properties(Message message, boolean half) {
+        if (!half && isPlain(message)) {
+            return NO_PROPERTIES;
+        }
         StringBuilder text = new StringBuilder(32);
         message.tag().ifPresent(tag -> MessageProperties.append(text, MessageProperties.TAGS, tag));
         message.orderingKey().ifPresent(key -> MessageProperties.append(text, "__SHARDINGKEY", key));

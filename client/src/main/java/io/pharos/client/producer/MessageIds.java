@@ -1,5 +1,6 @@
 package io.pharos.client.producer;
 
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,12 +16,14 @@ final class MessageIds {
     static final int LENGTH = 32;
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final byte[] DIGITS = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
+    private static final int COUNTER_DIGITS = 4;
     private static final int IDS_PER_PREFIX = 1 << 16;
 
     private final ZoneId zone;
     private final SecureRandom random = new SecureRandom();
     private String producer = "";
-    private String prefix = "";
+    private byte[] prefix = {};
     private long monthStart;
     private long monthEnd;
     private long millis;
@@ -30,17 +33,38 @@ final class MessageIds {
         this.zone = zone;
     }
 
-    synchronized String next(long nowMillis) {
+    /**
+     * An id before it is text.
+     *
+     * @param prefix all but its last four characters, in ASCII; the ids of one millisecond share it
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Id(byte[] prefix, int counter) {}
+
+    static void write(byte[] prefix, int counter, byte[] target, int at) {
+        System.arraycopy(prefix, 0, target, at, LENGTH - COUNTER_DIGITS);
+        for (int digit = 0; digit < COUNTER_DIGITS; digit++) {
+            target[at + LENGTH - 1 - digit] = DIGITS[(counter >>> (4 * digit)) & 0xF];
+        }
+    }
+
+    static String text(byte[] prefix, int counter) {
+        byte[] text = new byte[LENGTH];
+        write(prefix, counter, text, 0);
+        return new String(text, StandardCharsets.ISO_8859_1);
+    }
+
+    synchronized Id next(long nowMillis) {
         // The time part never goes back, so a clock step cannot repeat an id.
-        if (nowMillis > millis || counter == IDS_PER_PREFIX || prefix.isEmpty()) {
+        if (nowMillis > millis || counter == IDS_PER_PREFIX || prefix.length == 0) {
             millis = Math.max(nowMillis, millis + 1);
             if (millis >= monthEnd) {
                 startMonth();
             }
-            prefix = producer + HEX.toHexDigits((int) (millis - monthStart));
+            prefix = (producer + HEX.toHexDigits((int) (millis - monthStart))).getBytes(StandardCharsets.US_ASCII);
             counter = 0;
         }
-        return prefix.concat(HEX.toHexDigits((short) counter++));
+        return new Id(prefix, counter++);
     }
 
     private void startMonth() {

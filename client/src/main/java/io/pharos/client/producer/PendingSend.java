@@ -16,6 +16,13 @@ final class PendingSend {
     private static final int OVERHEAD_BYTES = 400;
 
     final EncodedMessage message;
+    /** Copies of the message's values, which save a cache miss for each message of a batch. */
+    final int wireBytes;
+
+    final int sysFlag;
+    final byte[] idPrefix;
+    final int idCounter;
+
     final long startNanos;
     /** The application has no access to the future, so any thread may complete it. */
     final boolean synchronous;
@@ -50,13 +57,17 @@ final class PendingSend {
 
     PendingSend(EncodedMessage message, long startNanos, boolean synchronous) {
         this.message = message;
+        wireBytes = message.entry().length;
+        sysFlag = message.sysFlag();
+        idPrefix = message.id().prefix();
+        idCounter = message.id().counter();
         this.startNanos = startNanos;
         this.synchronous = synchronous;
         solo = message.delayed() || message.prioritized();
     }
 
     int heapBytes() {
-        return message.wireBytes() + OVERHEAD_BYTES;
+        return wireBytes + OVERHEAD_BYTES;
     }
 
     void completeFuture() {

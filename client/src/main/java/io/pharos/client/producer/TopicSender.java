@@ -234,7 +234,8 @@ final class TopicSender {
                         List.of(context.requestTimeout(), settings.sendTimeout().dividedBy(3)))
                 : settings.sendTimeout();
         CompletableFuture<Acknowledgement> request = rpc.callChecked(broker.address, batch.toRequest(settings), timeout)
-                .thenApply(response -> Acknowledgement.of(response.ext(), batch.sends.size()));
+                .thenApply(response ->
+                        Acknowledgement.of(response.ext(), batch.sends.size(), batch.sends.get(0).observed != null));
         inFlight.put(batch, request);
         guard.when(request, response -> acknowledged(batch, response), failure -> failed(batch, failure));
     }
@@ -255,9 +256,14 @@ final class TopicSender {
         isDeduplicated = response.isDeduplicated();
         batch.broker.succeeded();
         lastFailure = null;
-        List<PendingSend> sends = batch.acknowledge(topic, response);
-        context.metrics().sent(topic, sends.size(), context.clock().monotonicNanos() - batch.startNanos);
-        complete(sends);
+        int count = batch.sends.size() - batch.expired;
+        context.metrics().sent(topic, count, context.clock().monotonicNanos() - batch.startNanos);
+        pending -= count;
+        if (batch.hasSynchronous) {
+            completions.complete(batch.acknowledge(topic, response, 0, batch.sends.size()));
+        } else {
+            completions.acknowledgeLater(batch, topic, response);
+        }
         dispatch();
     }
 
@@ -369,7 +375,11 @@ final class TopicSender {
                 settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : Routes.NEW_TOPIC_GRACE.toNanos());
         Predicate<PendingSend> overdue = send -> !send.finished && nowNanos - send.startNanos >= limit;
         List<PendingSend> expired = new ArrayList<>();
-        inFlight.keySet().forEach(batch -> batch.sends.stream().filter(overdue).forEach(expired::add));
+        for (Batch batch : inFlight.keySet()) {
+            List<PendingSend> late = batch.sends.stream().filter(overdue).toList();
+            batch.expired += late.size();
+            expired.addAll(late);
+        }
         unordered.remove(overdue, expired);
         ordered.all().forEach(lane -> lane.remove(overdue, expired));
         tied.all().forEach(lane -> lane.remove(overdue, expired));
@@ -397,12 +407,8 @@ final class TopicSender {
             PharosException failure = reason.get();
             sends.forEach(send -> send.failure = failure);
             context.metrics().sendFailed(topic, sends.size());
-            complete(sends);
+            pending -= sends.size();
+            completions.complete(sends);
         }
-    }
-
-    private void complete(List<PendingSend> sends) {
-        pending -= sends.size();
-        completions.complete(sends);
     }
 }

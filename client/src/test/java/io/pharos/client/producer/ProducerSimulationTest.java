@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -181,6 +182,36 @@ class ProducerSimulationTest {
         assertThat(producer.bufferedBytes()).isZero();
     }
 
+    @Test
+    void batchWithAnExpiredMessageGivesTheOthersTheirOwnReceipts() {
+        cluster.route(Map.of("a", 6));
+        // These two fill the window, so the next message waits.
+        List<CompletableFuture<SendReceipt>> first = List.of(send(PLAIN), send(PLAIN));
+        CompletableFuture<SendReceipt> expired = send(PLAIN);
+        cluster.advanceMillis(5_000);
+        List<CompletableFuture<SendReceipt>> later =
+                IntStream.range(0, 200).mapToObj(i -> send(PLAIN)).toList();
+        cluster.calls(SendMessage.class).forEach(call -> call.respond(STORED));
+        cluster.advanceMillis(5_000);
+        Call batch = cluster.calls(SendMessage.class).get(2);
+        batch.respond(STORED);
+        producer.flush();
+
+        assertThat(first).extracting(this::brokerOf).containsOnly("a");
+        assertThat(expired).isCompletedExceptionally();
+        List<BatchBody.Part> parts = BatchBody.parts(batch.request().body());
+        assertThat(parts).hasSize(201);
+        for (int i = 1; i < parts.size(); i++) {
+            SendReceipt receipt = later.get(i - 1).join();
+            assertThat(receipt.queueOffset()).isEqualTo(i);
+            assertThat(parts.get(i).properties()).isEqualTo("UNIQ_KEY\u0001" + receipt.messageId() + "\u0002");
+        }
+        assertThat(producer.bufferedBytes()).isZero();
+        // Only a sender that counts no pending message releases its route.
+        cluster.advanceMillis(400_000);
+        assertThat(cluster.isWatched("T")).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {10, 11, 12, 13, 16})
     void rejectionsAndUnconfirmedStoresFailQuickly(int code) {
@@ -273,9 +304,13 @@ class ProducerSimulationTest {
     void idsStayUniqueWhenTheClockStandsOrStepsBack() {
         MessageIds ids = new MessageIds(ZoneId.of("UTC"));
         long now = Instant.parse("2026-03-01T00:00:01Z").toEpochMilli();
-        assertThat(ids.next(now)).hasSize(32).endsWith("000003E80000");
+        LongFunction<String> next = millis -> {
+            MessageIds.Id id = ids.next(millis);
+            return MessageIds.text(id.prefix(), id.counter());
+        };
+        assertThat(next.apply(now)).hasSize(32).endsWith("000003E80000");
         assertThat(IntStream.range(0, 140_000)
-                        .mapToObj(i -> ids.next(now - i % 2))
+                        .mapToObj(i -> next.apply(now - i % 2))
                         .distinct()
                         .count())
                 .isEqualTo(140_000);
