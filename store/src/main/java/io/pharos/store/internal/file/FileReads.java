@@ -9,6 +9,9 @@ public final class FileReads {
     /** The most bytes of one system call. */
     public static final int STEP = 256 * 1024;
 
+    /** Nobody reads it, so all threads share it. A heap buffer would cost another copy. */
+    private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(STEP);
+
     private FileReads() {}
 
     /**
@@ -18,7 +21,7 @@ public final class FileReads {
      * @throws IOException when the disk cannot; met in the mapping, that would be an internal error of the JVM
      */
     public static void load(FileChannel file, long from, long to) throws IOException {
-        ByteBuffer unused = ByteBuffer.allocate((int) Math.min(STEP, to - from));
+        ByteBuffer unused = DISCARDED.duplicate();
         long at = from;
         int read = 0;
         while (read >= 0 && at < to) {
