@@ -1,13 +1,14 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
-import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.batch.PlainBatch;
+import io.pharos.store.internal.index.KeyIndex;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.LogPosition;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RawBatch;
-import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.log.WriteBuffer;
 import io.pharos.store.internal.queue.ConsumeQueue;
@@ -15,7 +16,6 @@ import io.pharos.store.internal.queue.Dispatcher;
 import io.pharos.store.internal.queue.Queues;
 import io.pharos.store.internal.recovery.StoreLoader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -49,6 +49,7 @@ final class LogWriter {
 
     private final CommitLog log;
     private final Queues queues;
+    private final KeyIndex keys;
     private volatile StoreSettings settings;
     private final Clock clock;
     private final OffsetTracker tracker;
@@ -82,6 +83,7 @@ final class LogWriter {
     LogWriter(StoreLoader.Opened opened, StoreSettings settings, Clock clock, ArrivalListener arrivals) {
         this.log = opened.log();
         this.queues = opened.queues();
+        this.keys = opened.keys();
         this.lastStoreMillis = opened.end().storeMillis();
         this.lastRecord = opened.end().lastRecord();
         this.settings = settings;
@@ -163,15 +165,15 @@ final class LogWriter {
      *     case not before a killed process would leave them behind
      * @throws StoreRefused when they are not taken; nothing was appended then
      */
-    CompletableFuture<Appended> append(List<RecordEncoder> records, boolean wait) {
+    CompletableFuture<Appended> append(PendingRecords records, boolean wait) {
         return append(records, wait, false);
     }
 
     /** Appends messages; those that hold broker state are accepted above the disk usage limit too. */
-    CompletableFuture<Appended> append(List<RecordEncoder> records, boolean wait, boolean state) {
+    CompletableFuture<Appended> append(PendingRecords records, boolean wait, boolean state) {
         refuseIfNeeded(state);
         admit();
-        ConsumeQueue queue = queueOf(records.get(0).message());
+        ConsumeQueue queue = queueOf(records);
         CompletableFuture<Appended> future;
         long end;
         takeTurn();
@@ -181,7 +183,7 @@ final class LogWriter {
             refuseIfNeeded(state);
             if (queue.isDeleted()) {
                 // Its topic was deleted this moment and begins anew.
-                queue = queueOf(records.get(0).message());
+                queue = queueOf(records);
             }
             future = tracker.track(queue, write(records, queue), wait);
             end = log.end();
@@ -278,9 +280,9 @@ final class LogWriter {
         }
     }
 
-    private ConsumeQueue queueOf(Message message) {
+    private ConsumeQueue queueOf(PendingRecords records) {
         try {
-            return queues.findOrCreate(message.topic(), message.queueId());
+            return queues.findOrCreate(records.topic(), records.queueId());
         } catch (IOException failure) {
             throw new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
@@ -410,10 +412,10 @@ final class LogWriter {
         }
     }
 
-    private Appended write(List<RecordEncoder> records, ConsumeQueue queue) throws IOException {
+    private Appended write(PendingRecords records, ConsumeQueue queue) throws IOException {
         int total = 0;
-        for (RecordEncoder encoder : records) {
-            total = Math.addExact(total, encoder.size());
+        for (int i = 0; i < records.count(); i++) {
+            total = Math.addExact(total, records.size(i));
         }
         if (total > settings.longestRecord()) {
             throw new StoreRefused(
@@ -424,25 +426,21 @@ final class LogWriter {
         Segment segment = segmentFor(total);
         long at = log.end();
         WriteBuffer staging = stagingFor(segment, at, total);
-        ByteBuffer target = staging.bytes();
-        int index = staging.index(at);
         long wall = clock.wallMillis();
         long millis = lastStoreMillis - wall > MOST_BACK_MILLIS ? wall : Math.max(lastStoreMillis, wall);
         lastStoreMillis = millis;
-        long[] offsets = new long[records.size()];
+        long[] offsets = new long[records.count()];
         long first = queue.next();
         queue.ensureCapacity(offsets.length);
-        int queued = 0;
+        records.write(staging.bytes(), staging.index(at), first, at, millis);
         for (int i = 0; i < offsets.length; i++) {
-            RecordEncoder encoder = records.get(i);
             offsets[i] = at;
-            encoder.write(target, index, encoder.isQueued() ? first + queued++ : 0, at, millis);
-            at += encoder.size();
-            index += encoder.size();
+            at += records.size(i);
         }
         complete(staging, total);
-        for (int i = 0; i < offsets.length; i++) {
-            dispatcher.dispatch(queue, records.get(i), offsets[i], millis);
+        dispatcher.dispatch(queue, records, offsets[0], millis);
+        if (records instanceof PlainBatch batch) {
+            keys.appended(batch.keysAt(offsets[0], millis));
         }
         lastRecord = offsets[offsets.length - 1];
         log.endsAt(at);

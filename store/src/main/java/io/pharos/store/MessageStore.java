@@ -5,11 +5,11 @@ import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.batch.PlainBatch;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.file.StoreDirectory;
 import io.pharos.store.internal.index.IndexHeader;
 import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.queue.ConsumeQueue;
 import io.pharos.store.internal.queue.Entries;
 import io.pharos.store.internal.queue.Queues;
@@ -253,31 +253,32 @@ public final class MessageStore implements AutoCloseable {
      * @throws StoreRefused when it is not taken; nothing was stored then
      */
     public CompletableFuture<Appended> append(Message message, boolean wait) {
-        return writer.append(List.of(encoder(message)), wait);
+        return writer.append(MessageEncoding.of(List.of(message), settings), wait);
     }
 
     /** Stores messages of one queue together, one behind the other; all or none. See {@link #append}. */
     public CompletableFuture<Appended> appendAll(List<Message> messages, boolean wait) {
-        return writer.append(messages.stream().map(this::encoder).toList(), wait);
+        return writer.append(MessageEncoding.of(messages, settings), wait);
+    }
+
+    /**
+     * As {@link #appendAll}, for a batch in its wire format; see {@link PlainBatch#of}. Not part of the public API.
+     *
+     * @return null if the batch is not plain; nothing was stored then
+     */
+    public @Nullable CompletableFuture<Appended> appendIfPlain(Message batch, List<String> specialNames, boolean wait) {
+        PlainBatch plain = PlainBatch.of(batch, settings.storeHost(), specialNames);
+        return plain == null ? null : writer.append(plain, wait);
     }
 
     /** Stores a record of broker state. As {@link #append} with waiting, but accepted above the disk usage limit. */
     public CompletableFuture<Appended> appendState(Message message) {
-        return writer.append(List.of(encoder(message)), true, true);
+        return writer.append(MessageEncoding.of(List.of(message), settings), true, true);
     }
 
     /** The result of a readable record's append, with the state of its replication as it is now. */
     public Appended resultOf(MessageRecord record) {
         return Appended.of(record, writer.tracker().outcomeAt(record.physicalOffset() + record.size()));
-    }
-
-    private RecordEncoder encoder(Message message) {
-        RecordEncoder encoder = RecordEncoder.of(message, settings.storeHost(), settings.delays());
-        String problem = encoder.problem(settings.longestRecord());
-        if (problem != null) {
-            throw new StoreRefused(StoreRefused.Reason.ILLEGAL, "the message was not stored: " + problem);
-        }
-        return encoder;
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.pharos.store.internal.file.Checkpoint;
 import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.recovery.StoreLoader;
@@ -36,7 +37,7 @@ class CheckpointsTest {
         try (CommitLog log = opened.log()) {
             for (int number = 0; log.end() < 3L * THEIR_SEGMENTS * StoreRig.SEGMENT; number++) {
                 RecordEncoder encoder = RecordEncoder.of(Deed.message(number), StoreRig.BROKER, settings.delays());
-                writer.append(List.of(encoder), false).join();
+                writer.append(PendingRecords.of(List.of(encoder)), false).join();
                 checkpoints.write();
                 assertThat(log.end() - position())
                         .as("bytes behind the last checkpoint")

@@ -2,6 +2,7 @@ package io.pharos.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.recovery.StoreLoader;
 import io.pharos.testkit.HangingDisk;
@@ -38,7 +39,7 @@ class FlushingTest {
         CompletableFuture<Appended> append(String body) {
             RecordEncoder encoder =
                     RecordEncoder.of(StoreRig.message("T", 0, body), StoreRig.BROKER, settings.delays());
-            return writer.append(List.of(encoder), true);
+            return writer.append(PendingRecords.of(List.of(encoder)), true);
         }
 
         long end() {

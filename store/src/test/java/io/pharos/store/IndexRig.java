@@ -3,6 +3,7 @@ package io.pharos.store;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.store.internal.index.KeyIndex;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.recovery.StoreLoader;
@@ -51,7 +52,11 @@ final class IndexRig {
         Message message = new Message(
                 topic, 0, 0, 0, 0, StoreRig.PRODUCER, 0, 0, properties.toString(), ByteBuffer.allocate(100));
         RecordEncoder encoder = RecordEncoder.of(message, StoreRig.BROKER, settings.delays());
-        return writer.append(List.of(encoder), false).join().physicalOffset(0);
+        return append(PendingRecords.of(List.of(encoder)));
+    }
+
+    long append(PendingRecords records) {
+        return writer.append(records, false).join().physicalOffset(0);
     }
 
     /** Lets the index follow the log, and fill what it lacks. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.recovery.StoreLoader;
@@ -82,7 +83,7 @@ class PowerLossTest {
         for (int number = 0; number < messages; number++) {
             RecordEncoder encoder =
                     RecordEncoder.of(StoreRig.message("T", 0, "" + number), StoreRig.BROKER, settings.delays());
-            writer.append(List.of(encoder), false).join();
+            writer.append(PendingRecords.of(List.of(encoder)), false).join();
         }
         opened.log().segments()[0].sync();
         opened.queues().write(opened.log().end());

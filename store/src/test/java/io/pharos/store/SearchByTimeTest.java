@@ -3,6 +3,7 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.ConsumeQueue;
@@ -73,7 +74,7 @@ class SearchByTimeTest {
     private Appended append() {
         clock.advance(Duration.ofSeconds(1));
         RecordEncoder encoder = RecordEncoder.of(StoreRig.message("T", 0, "m"), StoreRig.BROKER, settings.delays());
-        return writer.append(List.of(encoder), false).join();
+        return writer.append(PendingRecords.of(List.of(encoder)), false).join();
     }
 
     @Test

@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
 public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
 
+    /** The starts of the property names for which a message of a batch is refused or changed. */
+    private static final List<String> SPECIAL_PROPERTIES =
+            List.of(MessageProperties.HALF, MessageProperties.DELAY, "TIMER_", LiteTopics.PROPERTY, "INNER_MULTI_");
+
     private final MessageStore store;
     private final Topics topics;
     private final Writability writability;
@@ -200,7 +204,7 @@ public final class Sending {
         if (!isBack && LiteRouting.mayApply(sent)) {
             message = lite.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
         }
-        boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
+        boolean wait = waitsForStore(request);
         String uniqueKey = Objects.requireNonNull(key == null ? added : key);
         if (!isBack) {
             return storeOnce(message, uniqueKey, request, topic, wait);
@@ -302,6 +306,39 @@ public final class Sending {
         if (isDelayed(request.properties())) {
             throw illegal("a batch cannot be delayed; send its messages one by one");
         }
+        CompletionStage<Reply> stored = storeIfPlain(request, topic, queue, born);
+        return stored != null ? stored : storeAll(messagesOf(request, topic, queue, born), request, topic);
+    }
+
+    /** Null if the messages need to be looked at one by one. */
+    private @Nullable CompletionStage<Reply> storeIfPlain(
+            SendMessage request, TopicConfig topic, int queue, Host born) {
+        if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0
+                || isHalf(request.properties(), request.sysFlag())
+                || LiteRouting.mayApply(request.properties())
+                || windowFor(request, topic) > 0) {
+            return null;
+        }
+        Message batch = new Message(
+                request.topic(),
+                queue,
+                0,
+                typed(request.sysFlag(), topic),
+                request.bornMillis(),
+                born,
+                request.reconsumeTimes(),
+                0,
+                "",
+                request.body());
+        CompletableFuture<Appended> appended = store.appendIfPlain(batch, SPECIAL_PROPERTIES, waitsForStore(request));
+        return appended == null ? null : answer(appended, batch, null, 0, request);
+    }
+
+    private static boolean waitsForStore(SendMessage request) {
+        return !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
+    }
+
+    private List<Message> messagesOf(SendMessage request, TopicConfig topic, int queue, Host born) {
         List<BatchBody.Part> parts;
         try {
             parts = BatchBody.parts(request.body());
@@ -334,7 +371,7 @@ public final class Sending {
                     part.properties(),
                     part.body()));
         }
-        return storeAll(messages, request, topic);
+        return messages;
     }
 
     private CompletionStage<Reply> storeAll(List<Message> messages, SendMessage request, TopicConfig topic) {
@@ -343,7 +380,7 @@ public final class Sending {
         }
         messages.replaceAll(
                 message -> LiteRouting.mayApply(message.properties()) ? lite.apply(message, topic, false) : message);
-        boolean wait = !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
+        boolean wait = waitsForStore(request);
         long window = windowFor(request, topic);
         if (window > 0) {
             return storeAllOnce(messages, request, window, wait);

@@ -155,6 +155,14 @@ class SendingTest {
                 Arguments.of(message(Form.BATCH, "T", 0, "", bytes("")), 13, "no message"),
                 Arguments.of(message(Form.BATCH, "%RETRY%g", 0, "", batch("", "a")), 13, "a batch cannot go"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("DELAY\u00012\u0002", "a")), 13, "delayed"),
+                Arguments.of(message(Form.BATCH, "T", 0, "", batch("TIMER_DELAY_MS\u00012\u0002", "a")), 13, "delayed"),
+                Arguments.of(message(Form.BATCH, "T", 0, "", batch("__LITE_TOPIC\u0001x\u0002", "a")), 13, "LITE"),
+                Arguments.of(
+                        message(Form.BATCH, "T", 0, "", batch("INNER_MULTI_DISPATCH\u0001x\u0002", "a")),
+                        13,
+                        "only the broker"),
+                Arguments.of(message(Form.BATCH, "T", 0, "", batch("KEYS\u0001a\u0000\u0002", "a")), 13, "NUL"),
+                Arguments.of(message(Form.BATCH, "T", 0, "TRAN_MSG\u0001true\u0002", batch("", "a")), 13, "transact"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("TRAN_MSG\u0001true\u0002", "a")), 13, "transact"));
     }
 

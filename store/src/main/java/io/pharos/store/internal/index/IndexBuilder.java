@@ -49,6 +49,47 @@ final class IndexBuilder {
         return walk.at() < to;
     }
 
+    /** As {@link #build(int)}, but without reading the records whose keys are known. */
+    boolean build(int most, RecentKeys recent) throws IOException {
+        long to = Math.min(until, log.confirmed());
+        int left = most;
+        while (left > 0 && walk.at() < to) {
+            long at = walk.at();
+            BatchKeys next = recent.firstFrom(at);
+            if (next != null && next.from() == at && take(next, to)) {
+                left -= next.sizes().length;
+            } else {
+                long limit = next == null || next.from() == at ? to : Math.min(to, next.from());
+                left -= walk.walk(limit, next != null && next.from() == at ? 1 : left, this::take);
+            }
+            if (walk.at() == at) {
+                break;
+            }
+        }
+        return walk.at() < to;
+    }
+
+    /** Returns false if the batch has to be read instead: it is not confirmed as a whole, or it needs a new file. */
+    private boolean take(BatchKeys batch, long confirmed) throws IOException {
+        IndexFile target = file;
+        long end = batch.end();
+        if (end > confirmed
+                || target == null
+                || target.header().isEmpty()
+                || !target.hasCapacityFor(batch.hashCount())) {
+            return false;
+        }
+        try {
+            target.add(batch);
+        } catch (IOException failure) {
+            // The offsets in a file must not fall, so the next attempt starts at the last record with an entry.
+            walk.skipTo(target.header().end());
+            throw failure;
+        }
+        walk.skipTo(end);
+        return true;
+    }
+
     /**
      * All keys of a message go into one file, if one can hold them: a file that is lost takes nothing of its neighbours along.
      * A record that comes again after a failure may have entries twice; whoever finds them passes over the second.

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -221,14 +222,10 @@ public final class IndexFile {
             if (growing == null) {
                 throw new IllegalStateException(path + " does not grow");
             }
-            int seconds = (int) Math.max(0, Math.min((storeMillis - before.beginMillis()) / MILLIS, Integer.MAX_VALUE));
+            int seconds = secondsAt(storeMillis);
             int i = from;
             while (i < keys.count() && number < settings.fileEntries()) {
-                int slot = slotAt(settings, keys.hash(i));
-                int newest = growing.newest(slot);
-                growing.add(keys.hash(i), physical, seconds, newest);
-                growing.link(slot, number);
-                used += newest == 0 ? 1 : 0;
+                used += addEntry(growing, number, keys.hash(i), physical, seconds) ? 1 : 0;
                 number++;
                 i++;
             }
@@ -237,6 +234,46 @@ public final class IndexFile {
             header = before.upTo(physical, storeMillis, used, number);
             lock.writeLock().unlock();
         }
+    }
+
+    /** Adds the entries of a batch, which must fit. */
+    void add(BatchKeys batch) throws IOException {
+        lock.writeLock().lock();
+        IndexHeader before = header;
+        int number = before.next();
+        int used = before.usedSlots();
+        long last = before.end();
+        try {
+            IndexAppender growing = Objects.requireNonNull(growth);
+            int seconds = secondsAt(batch.storeMillis());
+            long physical = batch.from();
+            int key = 0;
+            for (int i = 0; i < batch.sizes().length; i++) {
+                for (; key < batch.hashEnds()[i]; key++) {
+                    used += addEntry(growing, number, batch.hashes()[key], physical, seconds) ? 1 : 0;
+                    number++;
+                    last = physical;
+                }
+                physical += batch.sizes()[i];
+            }
+        } finally {
+            header = number == before.next() ? before : before.upTo(last, batch.storeMillis(), used, number);
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Returns whether it is the first entry of its slot. */
+    private boolean addEntry(IndexAppender growing, int number, int hash, long physical, int seconds)
+            throws IOException {
+        int slot = slotAt(settings, hash);
+        int newest = growing.newest(slot);
+        growing.add(hash, physical, seconds, newest);
+        growing.link(slot, number);
+        return newest == 0;
+    }
+
+    private int secondsAt(long storeMillis) {
+        return (int) Math.max(0, Math.min((storeMillis - header.beginMillis()) / MILLIS, Integer.MAX_VALUE));
     }
 
     /** Whether messages of a time may be in it; to the second. */

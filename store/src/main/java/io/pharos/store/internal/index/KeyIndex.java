@@ -54,6 +54,8 @@ public final class KeyIndex {
     /** Parts of the log between the files, the newest first. Guarded by this. */
     private final Deque<IndexBuilder> gaps = new ArrayDeque<>();
 
+    private final RecentKeys recent = new RecentKeys();
+
     private Progress progress = new Progress(0, -1);
     private boolean failed;
 
@@ -84,6 +86,13 @@ public final class KeyIndex {
      */
     public record Progress(long wholeMillis, long indexed) {}
 
+    /** Takes the keys of a batch that is being appended. Call it in log order. */
+    public void appended(BatchKeys batch) {
+        if (settings.enabled()) {
+            recent.add(batch);
+        }
+    }
+
     /** Indexes what the log has got, and when that is done a part of what was missing before. */
     public void work() {
         if (!catchUp() && settings.enabled()) {
@@ -103,7 +112,7 @@ public final class KeyIndex {
     private synchronized boolean follow() {
         try {
             IndexBuilder builder = newest();
-            boolean more = settings.enabled() && builder.build(SLICE);
+            boolean more = settings.enabled() && builder.build(SLICE, recent);
             failed = false;
             return more;
         } catch (IOException failure) {
@@ -276,6 +285,7 @@ public final class KeyIndex {
 
     /** Forgets the keys from an offset of the log on. Files that hold any are rebuilt. */
     public synchronized void truncate(long offset) throws IOException {
+        recent.clear();
         IndexBuilder current = newest();
         long from = Math.min(offset, current.position());
         IndexFile open = current.file();

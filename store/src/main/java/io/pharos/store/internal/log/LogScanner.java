@@ -57,16 +57,17 @@ public final class LogScanner {
      *
      * @param to where a record ends that was written and may be read
      * @param most records
+     * @return the number of records that it has passed
      * @throws IOException of the visitor; the record that it did not take comes again
      */
-    public void walk(long to, int most, Visitor visitor) throws IOException {
+    public int walk(long to, int most, Visitor visitor) throws IOException {
         int left = most;
         while (left > 0 && at < to) {
             at = Math.max(at, log.start());
             Segment segment = log.segmentOf(at);
             if (segment == null || !segment.retain()) {
                 if (log.start() <= at) {
-                    return;
+                    break;
                 }
                 continue;
             }
@@ -76,6 +77,12 @@ public final class LogScanner {
                 segment.release();
             }
         }
+        return most - left;
+    }
+
+    /** Moves to the start of a later record. An earlier offset is ignored. */
+    public void skipTo(long record) {
+        at = Math.max(at, record);
     }
 
     private int walk(Segment segment, long to, int most, Visitor visitor) throws IOException {

@@ -72,6 +72,16 @@ public final class RecordEncoder {
         return size;
     }
 
+    /** The index of the body's length in the record, which is the size of the fields before it. */
+    public int bodyLengthAt() {
+        return RecordFormat.BORN_HOST_AT
+                + message.bornHost().length()
+                + Long.BYTES
+                + storeHost.length()
+                + Integer.BYTES
+                + Long.BYTES;
+    }
+
     public QueueCode queueCode() {
         return queueCode;
     }

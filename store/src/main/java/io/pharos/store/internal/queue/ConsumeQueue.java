@@ -1,5 +1,6 @@
 package io.pharos.store.internal.queue;
 
+import io.pharos.store.internal.log.PendingRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -221,8 +222,27 @@ public final class ConsumeQueue {
     public synchronized boolean append(long physical, int size, long tagsCode) {
         ensureCapacity(1);
         tail.putLong(physical).putInt(size).putLong(tagsCode);
-        next = next + 1;
-        inMemory.incrementAndGet();
+        return added(1);
+    }
+
+    /** As the other, for records that start at an offset of the log. */
+    synchronized boolean append(PendingRecords records, long physical, long storeMillis) {
+        ensureCapacity(records.count());
+        int entries = 0;
+        long at = physical;
+        for (int i = 0; i < records.count(); i++) {
+            if (records.isQueued(i)) {
+                tail.putLong(at).putInt(records.size(i)).putLong(records.queueCode(i, storeMillis));
+                entries++;
+            }
+            at += records.size(i);
+        }
+        return entries > 0 && added(entries);
+    }
+
+    private synchronized boolean added(int entries) {
+        next = next + entries;
+        inMemory.addAndGet(entries);
         boolean news = !listed;
         listed = true;
         return news;

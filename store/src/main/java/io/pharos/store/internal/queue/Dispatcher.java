@@ -4,8 +4,8 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.QueueCode;
-import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -39,11 +39,9 @@ public final class Dispatcher {
         return SysFlag.isQueued(record.sysFlag()) && record.physicalOffset() >= queues.begun(topic);
     }
 
-    /** Dispatches a new record, which was written with the queue's next offset. */
-    public void dispatch(ConsumeQueue queue, RecordEncoder record, long physical, long storeMillis) {
-        if (record.isQueued()) {
-            queues.append(queue, physical, record.size(), record.queueCode().at(storeMillis));
-        }
+    /** Dispatches new records, which were written from the queue's next offset on. */
+    public void dispatch(ConsumeQueue queue, PendingRecords records, long physical, long storeMillis) {
+        queues.append(queue, records, physical, storeMillis);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.pharos.store.internal.queue;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.log.CommitLog;
+import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.Segment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -283,6 +284,13 @@ public final class Queues {
     /** Adds the entry of a queue's next message. */
     public void append(ConsumeQueue queue, long physical, int size, long tagsCode) {
         if (queue.append(physical, size, tagsCode)) {
+            unwritten.add(queue);
+        }
+    }
+
+    /** Adds the entries of records that start at an offset of the log. */
+    void append(ConsumeQueue queue, PendingRecords records, long physical, long storeMillis) {
+        if (queue.append(records, physical, storeMillis)) {
             unwritten.add(queue);
         }
     }

@@ -1,0 +1,196 @@
+package io.pharos.store.internal.batch;
+
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.protocol.message.Host;
+import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.RecordFormat;
+import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.internal.index.BatchKeys;
+import io.pharos.store.internal.log.PendingRecords;
+import io.pharos.store.internal.log.RecordEncoder;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code BatchBody} whose messages are copied into the log as they were sent. They share one record header and need no
+ * decoding, which is most of the cost of a small message. Every other batch, and so every invalid one, is stored message by
+ * message; both ways write the same bytes. Not thread-safe.
+ */
+public final class PlainBatch implements PendingRecords {
+    // The layout of one message of a batch.
+    private static final int CRC_AT = 8;
+    private static final int FLAG_AT = 12;
+    private static final int BODY_LENGTH_AT = 16;
+    private static final int BODY_AT = 20;
+    private static final int FIXED_BYTES = BODY_AT + Short.BYTES;
+    private static final int MAX_MESSAGES = 65_536;
+
+    private final Message shared;
+    private final ByteBuffer batch;
+
+    /** Encodes the shared fields, as a record without body and properties. */
+    private final RecordEncoder empty;
+
+    private final int[] sizes;
+    private final int[] checksums;
+    private final int[] tagsCodes;
+
+    /** For each message, the number of its own hashes and of those before it. */
+    private final int[] hashEnds;
+
+    private final PropertyScanner scanner;
+
+    private PlainBatch(Message shared, RecordEncoder empty, int count, List<String> specialNames) {
+        this.shared = shared;
+        this.empty = empty;
+        batch = shared.body().slice();
+        sizes = new int[count];
+        checksums = new int[count];
+        tagsCodes = new int[count];
+        hashEnds = new int[count];
+        scanner = new PropertyScanner(batch, shared.topic(), specialNames, count);
+    }
+
+    /**
+     * Checks a batch and computes its checksums and hashes.
+     *
+     * @param shared has the fields that all messages share, and the batch as its body; flag and properties are ignored
+     * @param specialNames a property whose name starts with one of these needs more than storing
+     * @return null unless the batch is valid and plain
+     */
+    public static @Nullable PlainBatch of(Message shared, Host storeHost, List<String> specialNames) {
+        int count = countOf(shared.body());
+        RecordEncoder empty = RecordEncoder.of(
+                new Message(
+                        shared.topic(),
+                        shared.queueId(),
+                        0,
+                        shared.sysFlag(),
+                        shared.bornMillis(),
+                        shared.bornHost(),
+                        shared.reconsumeTimes(),
+                        shared.preparedOffset(),
+                        "",
+                        ByteBuffer.allocate(0)),
+                storeHost,
+                DelayLevels.DEFAULT);
+        if (count == 0
+                || empty.problem(Integer.MAX_VALUE) != null
+                || (shared.sysFlag() & SysFlag.TRANSACTION) != 0
+                || shared.topic().equals(DelayLevels.TOPIC)) {
+            return null;
+        }
+        PlainBatch plain = new PlainBatch(shared, empty, count, specialNames);
+        return plain.scan() ? plain : null;
+    }
+
+    /** Returns 0 if the sizes of the messages do not add up. */
+    private static int countOf(ByteBuffer batch) {
+        int count = 0;
+        int at = batch.position();
+        while (at < batch.limit()) {
+            int left = batch.limit() - at;
+            int size = left < FIXED_BYTES ? 0 : batch.getInt(at);
+            if (size < FIXED_BYTES || size > left || count == MAX_MESSAGES) {
+                return 0;
+            }
+            at += size;
+            count++;
+        }
+        return count;
+    }
+
+    private boolean scan() {
+        CRC32 crc = new CRC32();
+        ByteBuffer body = batch.duplicate();
+        int at = 0;
+        for (int i = 0; i < sizes.length; i++) {
+            int contentBytes = batch.getInt(at) - FIXED_BYTES;
+            int bodyBytes = batch.getInt(at + BODY_LENGTH_AT);
+            int bodyEnd = at + BODY_AT + bodyBytes;
+            int end = at + FIXED_BYTES + contentBytes;
+            if (bodyBytes < 0
+                    || bodyBytes > contentBytes
+                    || batch.getShort(bodyEnd) != contentBytes - bodyBytes
+                    || !scanner.scan(bodyEnd + Short.BYTES, end)) {
+                return false;
+            }
+            crc.reset();
+            crc.update(body.limit(bodyEnd).position(at + BODY_AT));
+            checksums[i] = (int) crc.getValue() & Integer.MAX_VALUE;
+            int sent = batch.getInt(at + CRC_AT);
+            if (sent != 0 && (sent & Integer.MAX_VALUE) != checksums[i]) {
+                return false;
+            }
+            sizes[i] = empty.size() + contentBytes;
+            tagsCodes[i] = scanner.tagsCode();
+            hashEnds[i] = scanner.count();
+            at = end;
+        }
+        return true;
+    }
+
+    /** The key index entries of its records, once they are in the log. */
+    public BatchKeys keysAt(long physicalOffset, long storeMillis) {
+        return new BatchKeys(physicalOffset, storeMillis, sizes, hashEnds, scanner.hashes());
+    }
+
+    @Override
+    public String topic() {
+        return shared.topic();
+    }
+
+    @Override
+    public int queueId() {
+        return shared.queueId();
+    }
+
+    @Override
+    public int count() {
+        return sizes.length;
+    }
+
+    @Override
+    public int size(int record) {
+        return sizes[record];
+    }
+
+    @Override
+    public boolean isQueued(int record) {
+        return true;
+    }
+
+    @Override
+    public long queueCode(int record, long storeMillis) {
+        return tagsCodes[record];
+    }
+
+    @Override
+    public void write(ByteBuffer target, int at, long queueOffset, long physicalOffset, long storeMillis) {
+        byte[] template = new byte[empty.size()];
+        empty.write(ByteBuffer.wrap(template), 0, 0, 0, storeMillis);
+        int headerBytes = empty.bodyLengthAt();
+        int topicAt = headerBytes + Integer.BYTES;
+        int topicBytes = template.length - topicAt - Short.BYTES;
+        int from = 0;
+        int to = at;
+        for (int i = 0; i < sizes.length; i++) {
+            target.put(to, template, 0, headerBytes);
+            target.putInt(to, sizes[i]);
+            target.putInt(to + RecordFormat.CRC_AT, checksums[i]);
+            target.putInt(to + RecordFormat.FLAG_AT, batch.getInt(from + FLAG_AT));
+            target.putLong(to + RecordFormat.QUEUE_OFFSET_AT, queueOffset + i);
+            target.putLong(to + RecordFormat.PHYSICAL_OFFSET_AT, physicalOffset + to - at);
+            // Body and properties follow their lengths in both formats. The topic goes between them.
+            int body = Integer.BYTES + batch.getInt(from + BODY_LENGTH_AT);
+            int properties = sizes[i] - headerBytes - body - topicBytes;
+            target.put(to + headerBytes, batch, from + BODY_LENGTH_AT, body);
+            target.put(to + headerBytes + body, template, topicAt, topicBytes);
+            target.put(to + sizes[i] - properties, batch, from + BODY_LENGTH_AT + body, properties);
+            from += BODY_LENGTH_AT + body + properties;
+            to += sizes[i];
+        }
+    }
+}
