@@ -2,9 +2,11 @@ package io.pharos.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ public final class ClientBenchmark implements Callable<Integer> {
         KEYS,
         TOPICS,
         COLD,
+        CATCH_UP,
         COPIES,
         LATENCY,
         MEMORY
@@ -115,6 +118,7 @@ public final class ClientBenchmark implements Callable<Integer> {
             case TOPICS -> produce(both, ProduceLoad.MANY_TOPICS, messages);
             case COPIES -> produce(both, ProduceLoad.REPLICATED, messages / 3);
             case COLD -> readCold(both);
+            case CATCH_UP -> catchUp(both);
             case LATENCY -> {
                 for (int round = -warmUp; round < rounds; round++) {
                     latency(pharos, pharos.name(), pharos::sender, round);
@@ -175,18 +179,12 @@ public final class ClientBenchmark implements Callable<Integer> {
 
     /** Each round reads other topics after a restart. The first read also pays for a JVM that has compiled nothing yet. */
     private void readCold(List<MessagingSystem> systems) throws IOException {
-        ProduceLoad load = ProduceLoad.MANY_TOPICS;
-        List<String> topics = load.topicNames("cold");
-        for (MessagingSystem system : systems) {
-            system.createTopics(topics);
-            load.run(system, topics, messages);
-        }
+        List<String> topics = fill(systems);
         for (int round = -warmUp; round < rounds; round++) {
             for (MessagingSystem system : systems) {
                 system.restartCold();
                 for (int read = 1; read <= COLD_READS; read++) {
-                    // Neighboring topics share pages of Pharos's log, so these are far apart.
-                    String topic = topics.get((round + warmUp + read * topics.size() / COLD_READS) % topics.size());
+                    String topic = coldTopic(topics, round, read);
                     String name = "read one of 64 topics from a cold disk, number " + read + " after a restart";
                     Map<String, Double> values =
                             ClientWorkloads.consumeCold(system, name, topic, messages / topics.size());
@@ -196,6 +194,47 @@ public final class ClientBenchmark implements Callable<Integer> {
                 }
             }
         }
+    }
+
+    /** One restart empties the page cache, so at most eight rounds, warm-up included, find topics that were not read yet. */
+    private void catchUp(List<MessagingSystem> systems) throws IOException {
+        List<String> topics = fill(systems);
+        for (MessagingSystem system : systems) {
+            system.restartCold();
+            system.createTopic("tail");
+        }
+        for (int round = -warmUp; round < rounds; round++) {
+            int number = round;
+            for (MessagingSystem system : systems) {
+                double alone = ClientWorkloads.sendP99(
+                        system.sender("tail"),
+                        () -> Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds)));
+                double beside = ClientWorkloads.sendP99(system.sender("tail"), () -> {
+                    for (int read = 1; read <= COLD_READS; read++) {
+                        ClientWorkloads.consumeCold(
+                                system, "", coldTopic(topics, number, read), messages / topics.size());
+                    }
+                });
+                record(
+                        system.name(),
+                        round,
+                        Map.of("send p99 alone, ms", alone, "send p99 beside a cold read, ms", beside));
+            }
+        }
+    }
+
+    private List<String> fill(List<MessagingSystem> systems) throws IOException {
+        List<String> topics = ProduceLoad.MANY_TOPICS.topicNames("cold");
+        for (MessagingSystem system : systems) {
+            system.createTopics(topics);
+            ProduceLoad.MANY_TOPICS.run(system, topics, messages);
+        }
+        return topics;
+    }
+
+    /** Neighboring topics share pages of Pharos's log, so those of one round are far apart. */
+    private String coldTopic(List<String> topics, int round, int read) {
+        return topics.get((round + warmUp + read * topics.size() / COLD_READS) % topics.size());
     }
 
     private void latency(

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** The loads of {@link ClientBenchmark}, the same code for each system. Each returns its figures by name. */
 final class ClientWorkloads {
@@ -61,9 +64,7 @@ final class ClientWorkloads {
             CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < messages; i++) {
                     long due = start + TimeUnit.SECONDS.toNanos(i) / RATE;
-                    while (due - System.nanoTime() > 0) {
-                        LockSupport.parkNanos(due - System.nanoTime());
-                    }
+                    parkUntil(due);
                     ByteBuffer.wrap(body).putLong(due);
                     sender.send(body, failure -> {});
                 }
@@ -81,6 +82,42 @@ final class ClientWorkloads {
                     nanos.getValueAtPercentile(50) / 1e6,
                     "send to receive: p99, ms",
                     nanos.getValueAtPercentile(99) / 1e6);
+        }
+    }
+
+    /** The p99 in milliseconds from when a send was due to its acknowledgement, while something else runs. */
+    static double sendP99(ProduceTarget.Sender sender, Runnable meanwhile) {
+        Histogram nanos = new ConcurrentHistogram(3);
+        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+        try (sender) {
+            byte[] body = randomBody();
+            // The first second connects the producer, and is not recorded.
+            long start = System.nanoTime();
+            CompletableFuture<Void> other =
+                    CompletableFuture.runAsync(meanwhile, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+            for (int i = 0; !other.isDone(); i++) {
+                long due = start + TimeUnit.SECONDS.toNanos(i) / RATE;
+                boolean isRecorded = i >= RATE;
+                parkUntil(due);
+                sender.send(body, failure -> {
+                    if (failure != null) {
+                        failed.set(failure);
+                    } else if (isRecorded) {
+                        nanos.recordValue(System.nanoTime() - due);
+                    }
+                });
+            }
+            other.join();
+        }
+        if (failed.get() != null) {
+            throw new IllegalStateException("a send failed", failed.get());
+        }
+        return nanos.getValueAtPercentile(99) / 1e6;
+    }
+
+    private static void parkUntil(long nanos) {
+        while (nanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(nanos - System.nanoTime());
         }
     }
 
