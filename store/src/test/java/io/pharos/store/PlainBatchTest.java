@@ -120,6 +120,34 @@ class PlainBatchTest {
     }
 
     @Test
+    void indexThatFailsInsideABatchCompletesItLater() throws IOException {
+        FaultyDisk disk = new FaultyDisk(folder);
+        IndexRig rig = new IndexRig(disk.root(), new KeyIndexSettings(true, 1_000, 10_000));
+        List<Long> offsets = new ArrayList<>();
+        for (int first = 0; first < 6_000; first += 100) {
+            List<String> properties = IntStream.range(first, first + 100)
+                    .mapToObj(i -> "KEYS\u0001k" + i)
+                    .toList();
+            offsets.add(rig.append(PlainBatch.of(batch("T", properties, new Random(1)), StoreRig.BROKER, List.of())));
+            if (first == 0) {
+                rig.work();
+            }
+        }
+        disk.setFull(true);
+        rig.work();
+        assertThat(rig.index().last().end()).isStrictlyBetween(offsets.get(40), offsets.get(41));
+        disk.setFull(false);
+        rig.work();
+        rig.checkpoint();
+        rig.crash(files -> {});
+
+        assertThat(IntStream.range(0, 6_000))
+                .allMatch(i -> rig.find(new KeyQuery("T", "k" + i, false, 9, 0, Long.MAX_VALUE))
+                                .size()
+                        == 1);
+    }
+
+    @Test
     void keysOfATruncatedBatchDoNotStandForItsSuccessor() throws IOException {
         try (MessageStore store = MessageStore.openUnconfirmed(
                 StoreRig.settings(folder),
