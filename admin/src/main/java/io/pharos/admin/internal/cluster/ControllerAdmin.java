@@ -175,11 +175,21 @@ public final class ControllerAdmin {
     }
 
     private Map<String, String> runtime(String broker, GetSyncStateData.Replica member) {
-        if (!member.alive()) {
+        if (member.alive()) {
+            // A running replica that cannot be asked may have the best log, so that is an error.
+            return runtimeAt(broker, member.address());
+        }
+        // A new controller leader counts a replica as down until its first heartbeat.
+        try {
+            Map<String, String> runtime = runtimeAt(broker, member.address());
+            return Long.toString(member.id()).equals(runtime.get("pharosReplicaId")) ? runtime : Map.of();
+        } catch (AdminException down) {
             return Map.of();
         }
-        // A running replica that cannot be asked may have the best log, so that is an error.
-        return ReplicaGroups.process(client, "", broker, member.address())
+    }
+
+    private Map<String, String> runtimeAt(String broker, String address) {
+        return ReplicaGroups.process(client, "", broker, address)
                 .runtime()
                 .stats()
                 .values();
