@@ -261,7 +261,7 @@ final class TopicSender {
         pending -= count;
         if (batch.hasSynchronous) {
             completions.complete(batch.acknowledge(topic, response, 0, batch.sends.size()));
-        } else {
+        } else if (count > 0) {
             completions.acknowledgeLater(batch, topic, response);
         }
         dispatch();
