@@ -59,8 +59,13 @@ public final class BatchBody {
             if (bodyLength < 0 || bodyLength > size - FIXED) {
                 throw wrong(parts, "its body has " + bodyLength + " of " + size + " bytes");
             }
-            int propertiesLength = batch.getShort(at + BODY_AT + bodyLength);
-            if (propertiesLength < 0 || FIXED + bodyLength + propertiesLength != size) {
+            int propertiesLength = Short.toUnsignedInt(batch.getShort(at + BODY_AT + bodyLength));
+            if (propertiesLength > MessageProperties.MAX_BYTES) {
+                throw wrong(
+                        parts,
+                        "its properties have " + propertiesLength + " bytes; " + MessageProperties.MAX_BYTES + " fit");
+            }
+            if (FIXED + bodyLength + propertiesLength != size) {
                 throw wrong(parts, "its properties have " + propertiesLength + " bytes, which leaves a rest");
             }
             ByteBuffer body = batch.slice(at + BODY_AT, bodyLength);
