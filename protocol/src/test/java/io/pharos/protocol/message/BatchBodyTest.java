@@ -24,4 +24,13 @@ class BatchBodyTest {
         assertThatThrownBy(() -> BatchBody.parts(empty(65_537)))
                 .hasMessage("message 65537 of the batch: a batch has 65536 messages at most; send several");
     }
+
+    @Test
+    void propertiesBeyondTheLimitAreRefusedWithTheirSize() {
+        ByteBuffer batch = ByteBuffer.allocate(SHORTEST + 32_768);
+        batch.putInt(0, batch.capacity()).putShort(SHORTEST - Short.BYTES, (short) 32_768);
+
+        assertThatThrownBy(() -> BatchBody.parts(batch))
+                .hasMessage("message 1 of the batch: its properties have 32768 bytes; 32767 fit");
+    }
 }
