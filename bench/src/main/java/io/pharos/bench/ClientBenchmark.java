@@ -200,8 +200,8 @@ public final class ClientBenchmark implements Callable<Integer> {
     private void catchUp(List<MessagingSystem> systems) throws IOException {
         List<String> topics = fill(systems);
         for (MessagingSystem system : systems) {
-            system.restartCold();
             system.createTopic("tail");
+            system.restartCold();
         }
         for (int round = -warmUp; round < rounds; round++) {
             int number = round;
