@@ -163,7 +163,6 @@ class SendingTest {
                         "only the broker"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("KEYS\u0001a\u0000\u0002", "a")), 13, "NUL"),
                 Arguments.of(message(Form.BATCH, "T", 0, "TRAN_MSG\u0001true\u0002", batch("", "a")), 13, "transact"),
-                
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("TRAN_MSG\u0001true\u0002", "a")), 13, "transact"));
     }
 
