@@ -12,6 +12,7 @@
   <description>A message queue that speaks Apache RocketMQ's remoting protocol.</description>
 
   <modules>
+    <module>suite</module>
     <module>base</module>
     <module>protocol</module>
     <module>testkit</module>
@@ -40,14 +41,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- How long each fuzz target runs; the long profile raises it. -->
+    <!-- How long each fuzz target runs; the soak profile raises it. -->
     <fuzz.duration>5s</fuzz.duration>
-    <!-- Whether tests run that take many minutes; the long profile switches them on. -->
-    <long.runs>false</long.runs>
+    <!-- A JUnit tag expression; see Tags in the module suite. -->
+    <test.tags>!integration &amp; !cluster &amp; !soak</test.tags>
+    <soak>false</soak>
     <!-- Test JVMs per module. Interop tests mostly wait for other processes. -->
     <test.forks>2</test.forks>
     <interop.forks>3</interop.forks>
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
+    <test.jvm.options>-Xms256m -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m
+      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*</errorprone.options>
     <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
@@ -149,6 +152,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-suite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -452,6 +460,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <!-- ./verify calls jar:jar in modules without classes too. -->
+            <skipIfEmpty>true</skipIfEmpty>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -525,8 +537,9 @@
             </includes>
             <argLine>${test.jvm.options}</argLine>
             <forkCount>${test.forks}</forkCount>
+            <groups>${test.tags}</groups>
             <systemPropertyVariables>
-              <long.runs>${long.runs}</long.runs>
+              <soak>${soak}</soak>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -639,12 +652,10 @@
   </build>
   <profiles>
     <profile>
-      <id>long</id>
+      <id>soak</id>
       <properties>
-        <fuzz.duration>5m</fuzz.duration>
-        <long.runs>true</long.runs>
-        <!-- Long runs have tighter time limits. -->
-        <interop.forks>2</interop.forks>
+        <fuzz.duration>10m</fuzz.duration>
+        <soak>true</soak>
       </properties>
     </profile>
     <!-- Writes a JaCoCo report to each module's target/site/jacoco. No coverage figure fails the build. -->

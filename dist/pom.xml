@@ -63,17 +63,17 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <archive.name>${project.build.finalName}</archive.name>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
-            <configuration>
-              <systemPropertyVariables>
-                <archive.name>${project.build.finalName}</archive.name>
-              </systemPropertyVariables>
-            </configuration>
           </execution>
         </executions>
       </plugin>

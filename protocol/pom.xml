@@ -13,11 +13,24 @@
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-suite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-base</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
     </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>
@@ -45,49 +58,59 @@
           </archive>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <!-- One process per target: the fuzzer takes the whole process. -->
-          <execution>
-            <id>fuzz-frames</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/FrameFuzz.java</include>
-              </includes>
-              <forkCount>1</forkCount>
-              <reportNameSuffix>fuzz</reportNameSuffix>
-              <environmentVariables>
-                <JAZZER_FUZZ>1</JAZZER_FUZZ>
-                <JAZZER_MAX_DURATION>${fuzz.duration}</JAZZER_MAX_DURATION>
-              </environmentVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>fuzz-registrations</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/RegistrationFuzz.java</include>
-              </includes>
-              <forkCount>1</forkCount>
-              <reportNameSuffix>fuzz-registrations</reportNameSuffix>
-              <environmentVariables>
-                <JAZZER_FUZZ>1</JAZZER_FUZZ>
-                <JAZZER_MAX_DURATION>${fuzz.duration}</JAZZER_MAX_DURATION>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>all</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- One process per target: the fuzzer takes the whole process. -->
+              <execution>
+                <id>fuzz-frames</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/FrameFuzz.java</include>
+                  </includes>
+                  <forkCount>1</forkCount>
+                  <reportNameSuffix>fuzz</reportNameSuffix>
+                  <environmentVariables>
+                    <JAZZER_FUZZ>1</JAZZER_FUZZ>
+                    <JAZZER_MAX_DURATION>${fuzz.duration}</JAZZER_MAX_DURATION>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>fuzz-registrations</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/RegistrationFuzz.java</include>
+                  </includes>
+                  <forkCount>1</forkCount>
+                  <reportNameSuffix>fuzz-registrations</reportNameSuffix>
+                  <environmentVariables>
+                    <JAZZER_FUZZ>1</JAZZER_FUZZ>
+                    <JAZZER_MAX_DURATION>${fuzz.duration}</JAZZER_MAX_DURATION>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,10 @@
       <artifactId>pharos-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.pharos</groupId>
+      <artifactId>pharos-suite</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.SerializeType;
 import io.pharos.protocol.namesrv.GetKvConfig;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.PutKvConfig;
+import io.pharos.suite.internal.Tags;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -26,12 +27,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stop of a whole name server while peers ask it. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class GracefulStopTest {
     private static final int SUCCESS = 0;
     private static final int TOPIC_NOT_EXIST = 17;

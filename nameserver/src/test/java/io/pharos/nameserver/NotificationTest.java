@@ -190,8 +190,7 @@ class NotificationTest {
                     "true",
                     "dataDir",
                     folder.resolve("data").toString()));
-            Map<String, String> properties = new HashMap<>(
-                    Map.of("tls.config.file", folder.resolve("none").toString()));
+            Map<String, String> properties = new HashMap<>(Map.of("tls.config.file", ""));
             properties.putAll(tls);
             NameServerConfig config = NameServerConfig.reader()
                     .systemProperties(properties)

@@ -1,5 +1,6 @@
 package io.pharos.testkit;
 
+import io.pharos.suite.internal.Prerequisites;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -9,8 +10,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A MinIO server on the loopback address, with one empty bucket. */
 public final class Minio implements AutoCloseable {
@@ -18,7 +17,6 @@ public final class Minio implements AutoCloseable {
     public static final String ACCESS_KEY = "test-access-key";
     public static final String SECRET_KEY = "test-secret-key";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Minio.class);
     private static final int MAX_HEALTH_CHECKS = 1_200;
 
     private final Process process;
@@ -54,7 +52,7 @@ public final class Minio implements AutoCloseable {
         try {
             minio = new Minio(command.start(), port);
         } catch (IOException missing) {
-            LOG.warn("NOT TESTED: {}, because the PATH lacks minio", subject, missing);
+            Prerequisites.reportMissing(subject, "the PATH lacks minio");
             return Optional.empty();
         }
         for (int check = 0; check < MAX_HEALTH_CHECKS && !minio.process.waitFor(100, TimeUnit.MILLISECONDS); check++) {

@@ -26,7 +26,9 @@ import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.KeyCatalog;
 import io.pharos.server.config.Settings;
 import io.pharos.server.config.SettingsReader;
+import io.pharos.server.internal.OperatorCheck;
 import io.pharos.server.internal.RemotingPeers;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.TestCertificate;
@@ -70,10 +72,12 @@ import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three controllers on Ratis, in this JVM. */
+@Tag(Tags.INTEGRATION)
 class ControllerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -128,6 +132,7 @@ class ControllerTest {
                         settings(number, more),
                         folder.resolve("n" + number),
                         new ServerMetrics("controller", List.of()),
+                        OperatorCheck.NONE,
                         Clock.system()));
     }
 
@@ -242,9 +247,15 @@ class ControllerTest {
         assertThat(raftPortAccepts(own, renewed)).isTrue();
 
         try (LogLines log = new LogLines(RaftTls.class.getName())) {
-            running.remove(1).close();
-            running.remove(2).close();
-            start(2, raftTls(own, trusted, "tls.client.authServer", "true", "tls.client.verifyHostName", "true"));
+            // A follower connects to nobody. The voter that checks host names must be without a leader, so that it asks
+            // for votes.
+            for (int number = 0; number < 3; number++) {
+                running.remove(number).close();
+            }
+            String[] checking =
+                    raftTls(own, trusted, "tls.client.authServer", "true", "tls.client.verifyHostName", "true");
+            start(0, checking);
+            start(2, checking);
             await().untilAsserted(() -> assertThat(
                             log.of("certificate of a Raft peer refused").toString())
                     .contains("subject alternative names"));

@@ -23,7 +23,7 @@ class NameServerConfigTest {
     @Test
     void theDefaultsAreThoseOfTheOriginal() throws InvalidConfig {
         NameServerConfig config = NameServerConfig.reader()
-                .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", "/nowhere"))
+                .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", ""))
                 .build();
 
         assertThat(config.printed())
@@ -214,9 +214,8 @@ class NameServerConfigTest {
         assertThat(outgoingTls(Map.of("tls.server.mode", "enforcing"))).isTrue();
         assertThat(outgoingTls(Map.of("tls.server.mode", "enforcing", "tls.enable", "false")))
                 .isFalse();
-        assertThat(outgoingTls(Map.of("tls.config.file", tls.toString())))
-                .as("the TLS file holds no switch")
-                .isFalse();
+        assertThatThrownBy(() -> outgoingTls(Map.of("tls.config.file", tls.toString())))
+                .hasMessageContaining("tls.enable has no effect in file");
         NameServerConfig config = NameServerConfig.reader()
                 .systemProperties(Map.of("tls.enable", "false", "tls.config.file", tls.toString()))
                 .file(file)

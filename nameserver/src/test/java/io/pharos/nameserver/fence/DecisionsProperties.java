@@ -6,6 +6,7 @@ import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.Stamp;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,8 +20,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Laws of merging and of the clock that decides it. Stamps are drawn from few values, so that equal ones occur. */
+@Tag(Tags.SCALED)
 class DecisionsProperties {
     private static final Decision.By BY = new Decision.By("10.0.0.1:1", null);
 

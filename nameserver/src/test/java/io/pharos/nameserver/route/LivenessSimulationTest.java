@@ -5,6 +5,7 @@ import static io.pharos.nameserver.route.RoutesFixture.master;
 import static io.pharos.nameserver.route.RoutesFixture.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * for a while; its clock jumps. Brokers register every 30 s and answer questions at once, as stock ones do; some ask for
  * the cluster every five seconds, as those of 5.5.0 do.
  */
+@Tag(Tags.SCALED)
 class LivenessSimulationTest {
     private static final Duration STEP = Duration.ofMillis(250);
     private static final int SCAN_STEPS = 2;
@@ -35,7 +38,7 @@ class LivenessSimulationTest {
     private static final Liveness PROBING =
             new Liveness(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofDays(1));
 
-    @Property(tries = 1_500)
+    @Property(tries = 500)
     void whoLivesIsBackWithinAHeartbeatWhoIsSilentIsSuspectAndManyAreNeverEvicted(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 12) int brokers) {
         World world = new World(seed, brokers, steps(3));

@@ -8,6 +8,7 @@ import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
@@ -25,6 +27,7 @@ import net.jqwik.api.constraints.IntRange;
  * topics, creation and deletion with and without the operator's own delete request, refusals, reconnects, splitting
  * switched while it runs, pieces with one data version or one each.
  */
+@Tag(Tags.SCALED)
 class RemovalRuleSimulationTest {
 
     @Property(tries = 300)

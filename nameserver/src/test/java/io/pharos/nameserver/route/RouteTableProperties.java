@@ -2,6 +2,7 @@ package io.pharos.nameserver.route;
 
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.route.QueueData;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +23,12 @@ import org.jspecify.annotations.Nullable;
  * Any sequence of what brokers, operators, time and the network do to routes, against {@link RouteModel}: after each
  * event both show the same, the revision has risen if and only if something changed, and no broker lost what it has.
  */
+@Tag(Tags.SCALED)
 class RouteTableProperties {
     private static final List<String> NAMES = List.of("a", "b", "d", "nobody");
 
     /** Shrinks by itself: leaving out steps is all that helps, and the numbers of the others may stay. */
-    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
     void routesAreWhatTheModelSays(@ForAll("steps") List<Step> steps, @ForAll boolean supportActingMaster) {
         Throwable failure = failureOf(steps, supportActingMaster);
         if (failure != null) {

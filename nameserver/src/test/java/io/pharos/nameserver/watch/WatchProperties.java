@@ -2,6 +2,7 @@ package io.pharos.nameserver.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Tags;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,12 +16,14 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /**
  * Any sequence of changes, subscriptions, ends and pauses of peers: pushes are never older than what was said, a peer
  * that reads hears at most one for each time that changes were collected, and then everybody knows what is so.
  */
+@Tag(Tags.SCALED)
 class WatchProperties {
     private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3");
 

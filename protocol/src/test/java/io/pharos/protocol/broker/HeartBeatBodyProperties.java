@@ -3,6 +3,7 @@ package io.pharos.protocol.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,9 +14,11 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Any heartbeat comes back as it was written; any damage is refused in words or read as something else, never worse. */
+@Tag(Tags.SCALED)
 class HeartBeatBodyProperties {
 
     @Property(tries = 300)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.route.DataVersion;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -16,8 +17,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Bodies about offsets come back whatever their names are, and any bytes give a body or a refusal. */
+@Tag(Tags.SCALED)
 class OffsetBodyProperties {
     private static final List<Function<ByteBuffer, Object>> DECODERS = List.of(
             ResetOffsets::decode,

@@ -8,6 +8,7 @@ import io.pharos.protocol.extension.RouteExplanation.Member;
 import io.pharos.protocol.extension.RouteExplanation.Outcome;
 import io.pharos.protocol.extension.RouteExplanation.Queues;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -16,8 +17,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Any explanation comes back, and any bytes are an explanation or a refusal. */
+@Tag(Tags.SCALED)
 class RouteExplanationProperties {
     @Property(tries = 200)
     void explanationsComeBack(@ForAll("explanations") RouteExplanation explanation) {

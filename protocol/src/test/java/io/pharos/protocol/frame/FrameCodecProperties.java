@@ -2,6 +2,7 @@ package io.pharos.protocol.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -11,7 +12,9 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
+@Tag(Tags.SCALED)
 class FrameCodecProperties {
 
     @Property(tries = 2000)

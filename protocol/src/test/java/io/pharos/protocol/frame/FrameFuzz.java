@@ -1,14 +1,17 @@
 package io.pharos.protocol.frame;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Coverage-guided: any bytes behind a length field give a command that can be written again, or MalformedFrame. The
- * build fuzzes for seconds, {@code ./verify --long} for minutes.
+ * build fuzzes for seconds, {@code ./verify --soak fuzz} for minutes.
  *
  * <p>No method here has a record in its signature: it would be loaded before it is instrumented, and break.
  */
+@Tag(Tags.SCALED)
 class FrameFuzz {
 
     @FuzzTest

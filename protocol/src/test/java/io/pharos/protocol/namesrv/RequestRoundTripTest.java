@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -15,8 +16,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Any request survives the wire, and any header gives a request or a refusal. */
+@Tag(Tags.SCALED)
 class RequestRoundTripTest {
     private static final List<String> FIELDS = List.of(
             "namespace",

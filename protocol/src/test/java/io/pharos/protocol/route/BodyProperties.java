@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,10 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Round trips of every body, and decoders that give a value or a refusal for any bytes. */
+@Tag(Tags.SCALED)
 class BodyProperties {
     private static final int LATEST = 500;
 

@@ -2,12 +2,15 @@ package io.pharos.protocol.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Tags;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag(Tags.SCALED)
 class NamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"Orders", "%RETRY%group", "a|b", "A_b-9", "TBW102"})

@@ -2,16 +2,19 @@ package io.pharos.protocol.route;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Coverage-guided: any body in any form gives a registration that survives writing and reading in the forms that carry
  * all of it, or a refusal; and the same, whether or not the body before it is known. The build fuzzes for seconds,
- * {@code ./verify --long} for minutes.
+ * {@code ./verify --soak fuzz} for minutes.
  */
+@Tag(Tags.SCALED)
 class RegistrationFuzz {
     private static final RegistrationDecoder DECODER = new RegistrationDecoder(UnaryOperator.identity());
     private static final KnownBody KNOWN = DECODER.decode(

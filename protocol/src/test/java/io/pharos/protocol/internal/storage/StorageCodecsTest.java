@@ -27,13 +27,22 @@ class StorageCodecsTest {
     void everyStatusSurvivesItsEncoding() {
         for (int i = 0; i < 200; i++) {
             StorageStatus.Tier tier = new StorageStatus.Tier(
-                    text(), number(), number(), number(), number(), number(), random.nextBoolean(), number(), text());
+                    text(),
+                    number(),
+                    number(),
+                    number(),
+                    number(),
+                    number(),
+                    random.nextBoolean(),
+                    number(),
+                    text(),
+                    text());
             List<StorageStatus.Topic> topics = Stream.generate(() -> new StorageStatus.Topic(
                             text(), number(), random.nextBoolean(), number(), number(), number(), number()))
                     .limit(i % 4)
                     .toList();
             StorageStatus status = new StorageStatus(
-                    number(), number(), number(), number(), number(), i % 3 == 0 ? null : tier, topics);
+                    number(), number(), number(), number(), number(), number(), i % 3 == 0 ? null : tier, topics);
             VerifyTier.Answer answer = new VerifyTier.Answer(
                     number(),
                     number(),

@@ -1,0 +1,21 @@
+package io.pharos.suite.internal;
+
+/** The JUnit tags by which {@code ./verify} selects tests. A test without one of the first three runs in every mode. */
+public final class Tags {
+    /** Starts other processes, needs a service or a privilege, or waits for real time. Runs in {@code ./verify --all}. */
+    public static final String INTEGRATION = "integration";
+
+    /** Runs a cluster of processes under load. Runs in {@code ./verify --all}, with no other test beside it. */
+    public static final String CLUSTER = "cluster";
+
+    /** Runs only in {@code ./verify --soak}. */
+    public static final String SOAK = "soak";
+
+    /** A cluster test that plain {@code ./verify} runs too. */
+    public static final String SMOKE = "smoke";
+
+    /** Runs again in {@code ./verify --soak}, with the counts and seeds of {@link Soak}. */
+    public static final String SCALED = "scaled";
+
+    private Tags() {}
+}
