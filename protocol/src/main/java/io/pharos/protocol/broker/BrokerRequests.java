@@ -12,6 +12,7 @@ import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.extension.TraceMessage;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.protocol.internal.access.DeleteAcl;
 import io.pharos.protocol.internal.access.ForwardRequest;
@@ -173,6 +174,7 @@ public final class BrokerRequests {
             RotateSecret.SPEC,
             CheckAccess.SPEC,
             ListDenials.SPEC,
+            AuthorizeChange.SPEC,
             ForwardRequest.SPEC);
 
     private BrokerRequests() {}

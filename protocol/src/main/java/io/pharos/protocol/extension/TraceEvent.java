@@ -39,7 +39,7 @@ public record TraceEvent(String messageId, Kind kind, long millis, String group,
         FILTERED_OUT,
         HELD,
         CONSUMED,
-        /** The group's offset is after it, and the group's filter is unknown. */
+        /** The group's offset is after it, and it is unknown whether a consumer has received it. */
         PASSED,
         RETRIED,
         DEAD,

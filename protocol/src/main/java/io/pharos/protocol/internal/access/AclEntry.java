@@ -1,5 +1,7 @@
 package io.pharos.protocol.internal.access;
 
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.route.Names;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -42,6 +44,31 @@ public record AclEntry(
     /** A custom entry that allows actions from any address. */
     public static AclEntry allow(String resource, AclAction... actions) {
         return new AclEntry(Policy.CUSTOM, AclResource.parse(resource), Set.of(actions), List.of(), true);
+    }
+
+    /**
+     * Returns this entry if it can apply to a request. Stored and imported entries are not checked.
+     *
+     * @throws IllegalArgumentException with the remedy
+     */
+    public AclEntry requireEffective() {
+        String name = resource.name();
+        boolean isTopic = resource.type() == AclResource.Type.TOPIC;
+        String problem = null;
+        if ((isTopic || resource.type() == AclResource.Type.GROUP) && !name.matches("[%|a-zA-Z0-9_+-]*")) {
+            problem = "names have only the characters a-z A-Z 0-9 % | _ -";
+        } else if (!name.equals(name.strip())) {
+            problem = "remove the space before or after the name";
+        } else if (!allow && isTopic && name.startsWith(Names.RETRY)) {
+            problem = "a retry topic counts as its group, so name the group";
+        } else if (!allow && resource.type() == AclResource.Type.NAMESPACE) {
+            problem = "no request needs a right on a namespace, so name a prefix such as Topic:NAMESPACE%*";
+        }
+        if (problem != null) {
+            throw new IllegalArgumentException(
+                    "[" + Quoted.bounded(resource.toString()) + "] matches nothing: " + problem);
+        }
+        return this;
     }
 
     public String decision() {

@@ -3,6 +3,7 @@ package io.pharos.protocol.internal.controller;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.replication.Build;
@@ -18,25 +19,38 @@ import java.util.Objects;
 /**
  * CONTROLLER_GET_SYNC_STATE_DATA (1006): the master and sync state set of broker groups. Unknown names are left out.
  * Responses: 0 with {@link #encode}; 2007 from a controller that is not the leader.
+ *
+ * @param allGroups asks for every group. Apache RocketMQ and older builds ignore it
  */
-public record GetSyncStateData(List<String> brokerNames) implements Request {
+public record GetSyncStateData(List<String> brokerNames, boolean allGroups) implements Request {
+    private static final String ALL_GROUPS = "pharosAllGroups";
     private static final String WHAT = "sync state data";
     public static final RequestSpec<GetSyncStateData> SPEC =
             new RequestSpec<>(1006, "CONTROLLER_GET_SYNC_STATE_DATA", GetSyncStateData::decode);
 
+    public GetSyncStateData(List<String> brokerNames) {
+        this(brokerNames, false);
+    }
+
     private static GetSyncStateData decode(Command command) {
+        boolean allGroups = Boolean.parseBoolean(command.ext().get(ALL_GROUPS));
         List<String> names = new ArrayList<>();
         return !command.body().hasRemaining()
-                ? new GetSyncStateData(names)
+                ? new GetSyncStateData(names, allGroups)
                 : Json.read(WHAT, command.body(), json -> {
                     Json.list(WHAT, json, name -> names.add(String.valueOf(Json.text(name))));
-                    return new GetSyncStateData(names);
+                    return new GetSyncStateData(names, allGroups);
                 });
     }
 
     @Override
     public RequestSpec<GetSyncStateData> spec() {
         return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return allGroups ? ExtFields.of(ALL_GROUPS, "true") : ExtFields.EMPTY;
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param localBytes the size of the commit log
  * @param diskPercent -1 if it is unknown
  * @param topicCount the measured topics that have messages or a retention; {@code topics} lists the largest
+ * @param clockJumpMillis a jump of the wall clock that retention does not follow yet; negative for one back
  * @param tier null without a second tier
  */
 public record StorageStatus(
@@ -26,6 +27,7 @@ public record StorageStatus(
         long localBytes,
         long diskPercent,
         long topicCount,
+        long clockJumpMillis,
         @Nullable Tier tier,
         List<Topic> topics) {
     private static final String WHAT = "storage status";
@@ -38,6 +40,7 @@ public record StorageStatus(
      * @param tierOnlyMessages messages that the local disk no longer has
      * @param backupMillis the time to which a restore would return; 0 without a backup
      * @param problem empty while the tier works
+     * @param localExcess why uploaded segments stay although the log exceeds {@code tieredLocalBytes}; empty if none do
      */
     public record Tier(
             String url,
@@ -48,7 +51,8 @@ public record StorageStatus(
             long tierOnlyMessages,
             boolean backup,
             long backupMillis,
-            String problem) {
+            String problem,
+            String localExcess) {
         private void write(JsonGenerator json) throws IOException {
             json.writeObjectFieldStart("tier");
             json.writeStringField("url", url);
@@ -60,6 +64,7 @@ public record StorageStatus(
             json.writeBooleanField("backup", backup);
             json.writeNumberField("backupMillis", backupMillis);
             json.writeStringField("problem", problem);
+            json.writeStringField("localExcess", localExcess);
             json.writeEndObject();
         }
 
@@ -74,7 +79,8 @@ public record StorageStatus(
                     values.number("tierOnlyMessages"),
                     values.flag("backup"),
                     values.number("backupMillis"),
-                    values.text("problem"));
+                    values.text("problem"),
+                    values.text("localExcess"));
         }
     }
 
@@ -127,6 +133,7 @@ public record StorageStatus(
             json.writeNumberField("localBytes", localBytes);
             json.writeNumberField("diskPercent", diskPercent);
             json.writeNumberField("topicCount", topicCount);
+            json.writeNumberField("clockJumpMillis", clockJumpMillis);
             if (tier != null) {
                 tier.write(json);
             }
@@ -157,6 +164,7 @@ public record StorageStatus(
                 values.number("localBytes"),
                 values.number("diskPercent"),
                 values.number("topicCount"),
+                values.number("clockJumpMillis"),
                 tiers.isEmpty() ? null : tiers.get(0),
                 topics);
     }

@@ -1,0 +1,37 @@
+package io.pharos.protocol.internal.access;
+
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.replication.RelayRequest;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * AUTHORIZE_CHANGE (31105): a name server or controller, which has no users, lets a broker decide on an operator's
+ * request. The response is 0 if a user with the right has signed that request, and 16 with the reason if not.
+ *
+ * @param topic whose route the operator deletes, which needs Delete on it; null for Update on the cluster
+ * @param signed the operator's request and address
+ */
+public record AuthorizeChange(@Nullable String topic, RelayRequest signed) implements Request {
+    public static final RequestSpec<AuthorizeChange> SPEC = new RequestSpec<>(
+            31_105,
+            "AUTHORIZE_CHANGE",
+            command -> new AuthorizeChange(command.ext().get("topic"), RelayRequest.SPEC.decode(command)));
+
+    @Override
+    public RequestSpec<AuthorizeChange> spec() {
+        return SPEC;
+    }
+
+    @Override
+    public ExtFields toExt() {
+        return ExtFields.builder().put("topic", topic).build();
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return signed.body();
+    }
+}

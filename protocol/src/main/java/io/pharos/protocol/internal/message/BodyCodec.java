@@ -1,0 +1,71 @@
+package io.pharos.protocol.internal.message;
+
+import com.github.luben.zstd.ZstdInputStream;
+import com.github.luben.zstd.ZstdOutputStream;
+import io.pharos.protocol.message.SysFlag;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import net.jpountz.lz4.LZ4FrameInputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream;
+
+/** Compresses and decompresses bodies, selected by the system flag of the message. */
+public final class BodyCodec {
+    public static final int LZ4 = SysFlag.COMPRESSED | 0x100;
+    public static final int ZSTD = SysFlag.COMPRESSED | 0x200;
+    public static final int ZLIB = SysFlag.COMPRESSED | 0x300;
+
+    /** Keeps a small corrupt body from filling the heap. */
+    private static final int MAX_INFLATED_BYTES = 32 << 20;
+
+    private BodyCodec() {}
+
+    public static byte[] compress(int sysFlag, byte[] body) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 2);
+        try (OutputStream out = compressor(sysFlag, compressed)) {
+            out.write(body);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("compression failed", failure);
+        }
+        return compressed.toByteArray();
+    }
+
+    public static byte[] decompress(int sysFlag, byte[] stored) throws IOException {
+        return decompress(sysFlag, stored, MAX_INFLATED_BYTES);
+    }
+
+    /** Throws if the body is corrupt, or has more than {@code maxBytes}. */
+    public static byte[] decompress(int sysFlag, byte[] stored, int maxBytes) throws IOException {
+        try (InputStream in = decompressor(sysFlag, new ByteArrayInputStream(stored))) {
+            byte[] body = in.readNBytes(maxBytes);
+            if (in.read() >= 0) {
+                throw new IOException("it inflates to more than " + maxBytes + " bytes");
+            }
+            return body;
+        } catch (RuntimeException corrupt) {
+            throw new IOException(corrupt.getMessage(), corrupt);
+        }
+    }
+
+    private static OutputStream compressor(int sysFlag, OutputStream out) throws IOException {
+        return switch (sysFlag) {
+            case LZ4 -> new LZ4FrameOutputStream(out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB);
+            case ZSTD -> new ZstdOutputStream(out);
+            default -> new DeflaterOutputStream(out);
+        };
+    }
+
+    private static InputStream decompressor(int sysFlag, InputStream in) throws IOException {
+        return switch (sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION)) {
+            case LZ4 -> new LZ4FrameInputStream(in);
+            case ZSTD -> new ZstdInputStream(in);
+            case ZLIB, SysFlag.COMPRESSED -> new InflaterInputStream(in);
+            default -> throw new IOException("unknown compression type in flags 0x" + Integer.toHexString(sysFlag));
+        };
+    }
+}

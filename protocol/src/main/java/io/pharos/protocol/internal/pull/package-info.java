@@ -1,0 +1,5 @@
+/** Fields that Pharos adds to pull requests. */
+@NullMarked
+package io.pharos.protocol.internal.pull;
+
+import org.jspecify.annotations.NullMarked;
