@@ -26,7 +26,8 @@ import java.util.Map;
 /** A name server and a broker in this JVM. */
 final class LocalCluster implements AutoCloseable {
     final NameServer nameServer;
-    final Broker broker;
+    Broker broker;
+    private final Map<String, String> brokerKeys;
     private final EventLoop timer = new EventLoop("test-timer");
     private final RemotingClient raw;
 
@@ -51,10 +52,22 @@ final class LocalCluster implements AutoCloseable {
                 "16777216",
                 "mappedFileSizeConsumeQueue",
                 "60000",
+                "maxHashSlotNum",
+                "1000",
+                "maxIndexNum",
+                "100000",
                 "maxMessageSize",
                 "100000"));
-        broker = Broker.start(BrokerConfig.reader().flags(keys).build(), Clock.system());
+        brokerKeys = keys;
+        startBroker(Map.of());
         raw = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
+    }
+
+    /** Starts the broker at its address, with some settings changed. */
+    void startBroker(Map<String, String> changes) throws Exception {
+        Map<String, String> keys = new HashMap<>(brokerKeys);
+        keys.putAll(changes);
+        broker = Broker.start(BrokerConfig.reader().flags(keys).build(), Clock.system());
     }
 
     ClientBuilder client() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Runs a name server and a broker in the test's JVM, on free loopback ports. In a static field they serve the whole class; in
- * an instance field each test gets new ones. Tests may declare parameters of this type and of {@link PharosClient}.
+ * an instance field each test gets new ones; see also {@link #forWholeRun}. Tests may declare parameters of this type and of {@link PharosClient}.
  * Thread-safe.
  *
  * <pre>{@code
@@ -30,10 +30,11 @@ public final class PharosExtension
     private static final int DEFAULT_QUEUES = 4;
 
     private final Map<String, String> settings = new LinkedHashMap<>();
-    private final Map<String, Consumer<Servers>> topics = new LinkedHashMap<>();
+    private final Map<String, Consumer<Servers>> creations = new LinkedHashMap<>();
+    private boolean lastsWholeRun;
     private @Nullable Servers servers;
 
-    /** The outermost class or test that uses the servers. */
+    /** The run, or the outermost class or test, that uses the servers. */
     private @Nullable String owner;
 
     /** Sets a key of the broker's configuration, before the start. */
@@ -58,11 +59,40 @@ public final class PharosExtension
      */
     public synchronized PharosExtension withTopic(String name, int queues, Map<String, String> attributes) {
         Map<String, String> copy = Map.copyOf(attributes);
-        if (servers == null) {
-            topics.put(name, started -> started.createTopic(name, queues, copy));
-        } else {
-            servers.createTopic(name, queues, copy);
+        return create("topic " + name, started -> started.createTopic(name, queues, copy));
+    }
+
+    /**
+     * Creates a consumer group at the start, or now if the servers are running. Consumers create a group with the default settings
+     * by themselves.
+     *
+     * @param maxRetries how often the broker delivers a popped or lite message again before it becomes a dead letter
+     * @param attributes such as {@code lite.bind.topic}
+     * @throws IllegalArgumentException if the broker refuses it
+     */
+    public synchronized PharosExtension withGroup(String name, int maxRetries, Map<String, String> attributes) {
+        if (maxRetries < 0) {
+            throw new IllegalArgumentException("maxRetries is " + maxRetries + "; use 0 or more");
         }
+        Map<String, String> copy = Map.copyOf(attributes);
+        return create("group " + name, started -> started.createGroup(name, maxRetries, copy));
+    }
+
+    private PharosExtension create(String resource, Consumer<Servers> creation) {
+        if (servers == null) {
+            creations.put(resource, creation);
+        } else {
+            creation.accept(servers);
+        }
+        return this;
+    }
+
+    /**
+     * Keeps the servers running until the last test class has ended. Use it in a static field of a base class, when something outlives
+     * a class and keeps the servers' address, as Spring's cached application context does.
+     */
+    public synchronized PharosExtension forWholeRun() {
+        lastsWholeRun = true;
         return this;
     }
 
@@ -99,7 +129,7 @@ public final class PharosExtension
         }
         Servers started = new Servers(settings);
         try {
-            topics.values().forEach(creation -> creation.accept(started));
+            creations.values().forEach(creation -> creation.accept(started));
         } catch (RuntimeException failure) {
             started.close();
             throw failure;
@@ -111,7 +141,20 @@ public final class PharosExtension
     private synchronized void enter(ExtensionContext context) {
         Servers unused = running();
         if (owner == null) {
-            owner = context.getUniqueId();
+            ExtensionContext scope = lastsWholeRun ? context.getRoot() : context;
+            owner = scope.getUniqueId();
+            if (lastsWholeRun) {
+                scope.getStore(ExtensionContext.Namespace.GLOBAL).put(this, new StopAtEnd());
+            }
+        }
+    }
+
+    /** JUnit closes it at the end of the run. */
+    @SuppressWarnings("deprecation") // JUnit before 5.13 does not close a plain AutoCloseable.
+    private final class StopAtEnd implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+        @Override
+        public void close() {
+            stop();
         }
     }
 

@@ -7,8 +7,11 @@ import io.pharos.broker.config.BrokerConfig;
 import io.pharos.client.PharosClient;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.Permission;
@@ -79,6 +82,7 @@ final class Servers implements AutoCloseable {
                             .build(),
                     Clock.system()));
             Map<String, String> flags = new HashMap<>(DEFAULTS);
+            flags.putIfAbsent("clockJumpHoldSeconds", "0");
             flags.put("namesrvAddr", nameServer.address());
             flags.put("storePathRootDir", directory.resolve("broker").toString());
             flags.putAll(settings);
@@ -121,12 +125,36 @@ final class Servers implements AutoCloseable {
     void createTopic(String name, int queues, Map<String, String> attributes) {
         TopicConfig topic = new TopicConfig(
                 name, queues, queues, Permission.READ | Permission.WRITE, 0, false, "SINGLE_TAG", attributes);
-        Command response = admin.call(broker.address(), new CreateTopic(topic, "TBW102", null), TIMEOUT)
-                .join();
-        if (response.code() != ResponseCode.SUCCESS) {
-            throw new IllegalArgumentException("the topic was not created: " + response.remark());
-        }
+        create("topic", new CreateTopic(topic, "TBW102", null));
         awaitRoute(name, queues);
+    }
+
+    void createGroup(String name, int maxRetries, Map<String, String> attributes) {
+        GroupConfig defaults = GroupConfig.of(name);
+        create(
+                "group",
+                new CreateGroup(new GroupConfig(
+                        name,
+                        defaults.consumeEnable(),
+                        defaults.consumeFromMinEnable(),
+                        defaults.consumeBroadcastEnable(),
+                        defaults.consumeMessageOrderly(),
+                        defaults.retryQueueNums(),
+                        maxRetries,
+                        defaults.brokerId(),
+                        defaults.whichBrokerWhenConsumeSlowly(),
+                        defaults.notifyConsumerIdsChangedEnable(),
+                        defaults.groupSysFlag(),
+                        defaults.consumeTimeoutMinute(),
+                        attributes,
+                        defaults.others())));
+    }
+
+    private void create(String kind, Request request) {
+        Command response = admin.call(broker.address(), request, TIMEOUT).join();
+        if (response.code() != ResponseCode.SUCCESS) {
+            throw new IllegalArgumentException("the " + kind + " was not created: " + response.remark());
+        }
     }
 
     private void awaitRoute(String topic, int queues) {

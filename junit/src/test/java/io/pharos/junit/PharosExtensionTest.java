@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.LiteConsumer;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +64,24 @@ class PharosExtensionTest {
 
         assertThat(pharos.now()).isAfterOrEqualTo(before.plus(Duration.ofHours(1)));
         assertThat(consumer.receive(1, Duration.ofHours(1), TIMEOUT)).hasSize(1);
+    }
+
+    @Test
+    void groupIsBoundToALiteTopicAndHasItsRetryLimit(PharosClient client) {
+        SHARED.withTopic("chats", 1, Map.of("message.type", "LITE"))
+                .withGroup("gateways", 0, Map.of("lite.bind.topic", "chats"));
+        Producer producer = client.producer().start();
+        producer.send(Message.of("chats", "poison").withLiteTopic("alice"));
+        producer.send(Message.of("chats", "next").withLiteTopic("alice"));
+        LiteConsumer consumer = client.consumer("gateways").startLite("chats");
+        consumer.subscribe("alice");
+
+        consumer.changeInvisibleTime(consumer.receive(1, TIMEOUT, TIMEOUT).get(0), Duration.ZERO);
+
+        assertThat(consumer.receive(1, TIMEOUT, TIMEOUT).get(0).message().text())
+                .isEqualTo("next");
+        assertThatThrownBy(() -> SHARED.withGroup("other", 1, Map.of("unknown", "x")))
+                .hasMessageContaining("the group was not created");
     }
 
     @Test

@@ -103,10 +103,19 @@ final class ChannelConnection implements Connection, PausableConnection {
 
     @Override
     public void pauseReadingWhile(BooleanSupplier condition) {
+        onEventLoop(() -> handler.readPause().start(condition));
+    }
+
+    @Override
+    public void rejected() {
+        onEventLoop(() -> handler.readPause().rejected());
+    }
+
+    private void onEventLoop(Runnable task) {
         if (context.executor().inEventLoop()) {
-            handler.pauseReadingWhile(condition);
+            task.run();
         } else {
-            context.executor().execute(() -> handler.pauseReadingWhile(condition));
+            context.executor().execute(task);
         }
     }
 

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +132,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (ticket != null) {
             ticket.release();
         }
-        assembler.release();
+        if (isPausedByHandler()) {
+            readPause().drainAfterClose();
+        } else {
+            assembler.release();
+        }
         releasePermit();
         output.end();
         ChannelConnection ended = connection;
@@ -191,6 +194,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             return false;
         }
         Command command = shared.format().decode(frame);
+        boolean draining = readPause != null && readPause.isDraining();
+        if (draining && (command.isResponse() || !command.isOneWay())) {
+            return true;
+        }
         long now = shared.clock().monotonicNanos();
         activeNanos = now;
         framed = true;
@@ -223,6 +230,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             run.accept(MUCH_WAITS);
         } else {
             shared.dispatcher().dispatch(from, command, run);
+        }
+        if (draining) {
+            return !isPausedByHandler();
         }
         if (backlog.isFull()) {
             followReading();
@@ -343,23 +353,30 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     /** Reads, or stops reading, as everything that may hold it up allows. */
     void followReading() {
-        boolean held = isHeldUp()
-                || isThrottled()
-                || (pace != null && pace.holds())
-                || (readPause != null && readPause.isActive());
+        boolean held = isHeldUp() || isThrottled() || (pace != null && pace.holds());
         attached().channel().config().setAutoRead(finishing || !held);
     }
 
     /** Whether no further request is to be served now, not even one that has been read. */
     private boolean isHeldUp() {
-        return paused || backlog.isFull();
+        return paused || backlog.isFull() || isPausedByHandler();
     }
 
-    void pauseReadingWhile(BooleanSupplier condition) {
+    private boolean isPausedByHandler() {
+        return readPause != null && readPause.isActive();
+    }
+
+    ReadPause readPause() {
         if (readPause == null) {
-            readPause = new ReadPause(this, attached().channel(), shared.clock());
+            readPause = new ReadPause(this, assembler, attached().channel(), shared);
         }
-        readPause.start(condition);
+        return readPause;
+    }
+
+    /** Serves the requests that a {@link ReadPause} has held, and reads again unless one of them starts another. */
+    void pauseEnded() {
+        resume(attached());
+        followReading();
     }
 
     private void begin(RequestRun run) {

@@ -88,6 +88,11 @@ final class FrameAssembler {
         return parts != null && reserved > 0 ? Math.max(0, expected - arrived) : 0;
     }
 
+    /** Whether bytes wait for {@link #resume}. */
+    boolean holdsBytes() {
+        return stalled != null && !stalled.isEmpty();
+    }
+
     /** Forgets what is incomplete. */
     void release() {
         if (stalled != null) {

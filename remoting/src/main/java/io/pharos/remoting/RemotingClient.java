@@ -7,8 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.protocol.frame.Command;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,7 @@ public final class RemotingClient implements AutoCloseable {
 
     private final RemotingClientConfig config;
     private final Shared shared;
-    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoopGroup group;
     private final WorkerPool resolver;
     private final @Nullable SslContext tls;
     private final Transport transport = Transport.best();
@@ -241,13 +244,14 @@ public final class RemotingClient implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("deprecation") // Netty 4.1 lacks RECVBUF_ALLOCATOR.
     private void connect(InetSocketAddress target, String address, CompletableFuture<ChannelConnection> result) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(group)
                 .channel(transport.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(256, 2048, 1 << 20))
+                .option(ChannelOption.RCVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(256, 2048, 1 << 20))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         config.connectTimeout().toMillis())
                 .handler(new Connect(target));
@@ -283,7 +287,13 @@ public final class RemotingClient implements AutoCloseable {
         @Override
         protected void initChannel(Channel channel) {
             if (tls != null) {
-                channel.pipeline().addLast(tls.newHandler(channel.alloc(), target.getHostString(), target.getPort()));
+                SslHandler handler = tls.newHandler(channel.alloc(), target.getHostString(), target.getPort());
+                // Netty 4.2 checks the host name by default, and 4.1 does not. An empty algorithm turns the check off.
+                SSLParameters parameters = handler.engine().getSSLParameters();
+                parameters.setEndpointIdentificationAlgorithm(
+                        Objects.requireNonNull(config.tls()).verifyHostName() ? "HTTPS" : "");
+                handler.engine().setSSLParameters(parameters);
+                channel.pipeline().addLast(handler);
             }
             channel.pipeline().addLast(new ConnectionHandler(shared, new IdleSweep(), null, channel));
         }

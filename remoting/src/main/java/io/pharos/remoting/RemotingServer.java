@@ -7,8 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -63,8 +62,8 @@ public final class RemotingServer implements AutoCloseable {
     private final Shared shared;
     private final InboundLimiter inbound;
     private final Admission admission;
-    private final MultiThreadIoEventLoopGroup acceptor;
-    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoopGroup acceptor;
+    private final EventLoopGroup group;
     private final IdentityHashMap<EventExecutor, IdleSweep> sweeps = new IdentityHashMap<>();
     private final List<Scheduler.Cancellation> tasks = new ArrayList<>();
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -287,19 +286,18 @@ public final class RemotingServer implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacements of these options.
     private ServerBootstrap bootstrap(Transport transport) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(acceptor, group)
                 .channel(transport.serverChannel())
                 .option(ChannelOption.SO_BACKLOG, config.backlog())
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .option(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
+                .option(ChannelOption.MAX_MESSAGES_PER_READ, ACCEPTS_PER_TURN)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
+                        ChannelOption.RCVBUF_ALLOCATOR,
                         new ReadBufferAllocator(inbound).maxMessagesPerRead(READS_PER_TURN))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,

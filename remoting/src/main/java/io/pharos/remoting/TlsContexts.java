@@ -97,8 +97,7 @@ final class TlsContexts {
 
             SslContextBuilder builder = SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)
-                    .protocols(config.protocols().isEmpty() ? MODERN : config.protocols())
-                    .endpointIdentificationAlgorithm(config.verifyHostName() ? "HTTPS" : null);
+                    .protocols(config.protocols().isEmpty() ? MODERN : config.protocols());
             if (!config.ciphers().isEmpty()) {
                 builder.ciphers(config.ciphers());
             }

@@ -1,32 +1,26 @@
 package io.pharos.remoting;
 
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ThreadFactory;
 
-/** How sockets are polled: epoll where its native library loads, else the JDK's selector. */
+/**
+ * How sockets are polled: epoll where its native library loads, else the JDK's selector. Applications bring their own Netty, so this
+ * module uses only what 4.1 and 4.2 have in common.
+ */
+@SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement, MultiThreadIoEventLoopGroup.
 enum Transport {
-    EPOLL(EpollServerSocketChannel.class, EpollSocketChannel.class) {
-        @Override
-        IoHandlerFactory poller() {
-            return EpollIoHandler.newFactory();
-        }
-    },
-    NIO(NioServerSocketChannel.class, NioSocketChannel.class) {
-        @Override
-        IoHandlerFactory poller() {
-            return NioIoHandler.newFactory();
-        }
-    };
+    EPOLL(EpollServerSocketChannel.class, EpollSocketChannel.class),
+    NIO(NioServerSocketChannel.class, NioSocketChannel.class);
 
     private final Class<? extends ServerChannel> server;
     private final Class<? extends SocketChannel> client;
@@ -40,10 +34,9 @@ enum Transport {
         return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    abstract IoHandlerFactory poller();
-
-    MultiThreadIoEventLoopGroup newGroup(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), poller());
+    EventLoopGroup newGroup(String name, int threads) {
+        ThreadFactory factory = new DefaultThreadFactory(name, true);
+        return this == EPOLL ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
     Class<? extends ServerChannel> serverChannel() {

@@ -1,6 +1,7 @@
 package io.pharos.remoting;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.RemoteWaits;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -17,6 +18,9 @@ import org.slf4j.LoggerFactory;
 public final class WorkerPool implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+
+    /** Threads that may wait for a remote service, beside those that work. */
+    private static final int MAX_REMOTE_WAITS = 128;
 
     private final String name;
     private final int capacity;
@@ -44,13 +48,38 @@ public final class WorkerPool implements Executor, AutoCloseable {
         this.capacity = queueCapacity;
         this.clock = clock;
         AtomicInteger number = new AtomicInteger();
+        RemoteWaits.Policy waits = new SpareThreads();
         this.executor = new ThreadPoolExecutor(
                 threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueCapacity), task -> {
-                    Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
+                    Thread thread =
+                            new Thread(() -> RemoteWaits.run(waits, task), name + "-" + number.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
         executor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Adds a thread for each one that waits for a remote service, so that the other tasks do not wait too. */
+    private final class SpareThreads implements RemoteWaits.Policy {
+        private int waiting;
+
+        @Override
+        public synchronized boolean tryBegin() {
+            if (waiting == MAX_REMOTE_WAITS) {
+                return false;
+            }
+            waiting++;
+            executor.setMaximumPoolSize(executor.getMaximumPoolSize() + 1);
+            executor.setCorePoolSize(executor.getMaximumPoolSize());
+            return true;
+        }
+
+        @Override
+        public synchronized void end() {
+            waiting--;
+            executor.setCorePoolSize(executor.getMaximumPoolSize() - 1);
+            executor.setMaximumPoolSize(executor.getCorePoolSize());
+        }
     }
 
     /** A task, and since when it is there. */

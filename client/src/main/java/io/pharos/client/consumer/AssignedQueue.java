@@ -53,6 +53,10 @@ final class AssignedQueue {
     @Nullable
     PharosException fetchFailure;
 
+    /** Of the master that has confirmed the pull offset last; null after a seek. */
+    @Nullable
+    String logId;
+
     long lastPullNanos;
     boolean locking;
     boolean locked;
@@ -76,6 +80,7 @@ final class AssignedQueue {
         bufferedBytes = 0;
         fetching = false;
         pullOffset = offset;
+        logId = null;
         if (offset != UNKNOWN) {
             // A reset replaces the stored offset, so reaching the previous commit again needs a new commit.
             committedOffset = UNKNOWN;

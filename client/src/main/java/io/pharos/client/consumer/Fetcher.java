@@ -2,6 +2,8 @@ package io.pharos.client.consumer;
 
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +63,7 @@ final class Fetcher {
                 && context.nowNanos() - queue.lastPullNanos >= PROBE_NANOS) {
             handle(queue, "pull", pull(queue, 1, Duration.ZERO), result -> {
                 if (result.moved()) {
-                    moved(queue, result.offsets());
+                    moved(queue, result);
                 }
             });
         }
@@ -95,7 +97,7 @@ final class Fetcher {
         queue.lastPullNanos = context.nowNanos();
         // With the subscription in it, a pull does not depend on an earlier heartbeat.
         int flags = PullMessage.SUBSCRIPTION | PullMessage.BULK | (wait.isZero() ? 0 : PullMessage.SUSPEND);
-        PullMessage request = new PullMessage(
+        PullMessage pull = new PullMessage(
                 false,
                 context.settings.group(),
                 queue.id.topic(),
@@ -109,6 +111,7 @@ final class Fetcher {
                 queue.subscription.version(),
                 queue.subscription.expressionType(),
                 maxBytes);
+        Request request = queue.logId == null ? pull : new ContinuedPull(pull, queue.logId);
         return context.withBroker(
                 queue.id,
                 address -> context.rpc
@@ -119,8 +122,11 @@ final class Fetcher {
 
     private void pulled(AssignedQueue queue, PullResult result) {
         if (result.moved()) {
-            moved(queue, result.offsets());
-        } else if (result.messages().isEmpty() && result.offsets().nextOffset() <= queue.pullOffset()) {
+            moved(queue, result);
+            return;
+        }
+        queue.logId = result.logId() == null ? queue.logId : result.logId();
+        if (result.messages().isEmpty() && result.offsets().nextOffset() <= queue.pullOffset()) {
             // A broker that is stopping, or a slave that may not be read, responds at once. Do not spin.
             if (context.nowNanos() - queue.lastPullNanos < BACKOFF.toNanos()) {
                 backOff(queue);
@@ -137,7 +143,8 @@ final class Fetcher {
         }
     }
 
-    private void moved(AssignedQueue queue, PullMessage.Answer range) {
+    private void moved(AssignedQueue queue, PullResult result) {
+        PullMessage.Answer range = result.offsets();
         long from = queue.pullOffset();
         if (from < range.minOffset() && range.nextOffset() == range.minOffset()) {
             LOG.warn(
@@ -154,7 +161,10 @@ final class Fetcher {
                     queue.id,
                     from,
                     range.nextOffset());
-            queue.seek(range.nextOffset());
+            // A log that has lost its end still has the fetched messages before it, which the seek drops.
+            boolean isTruncated =
+                    range.nextOffset() < from && queue.logId != null && !queue.logId.equals(result.logId());
+            queue.seek(isTruncated ? Math.min(range.nextOffset(), queue.consumedOffset()) : range.nextOffset());
         } else {
             // The slave lags behind what the master has delivered.
             backOff(queue);

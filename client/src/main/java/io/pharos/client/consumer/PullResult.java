@@ -7,6 +7,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
@@ -14,13 +15,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A decoded pull response.
  *
  * @param moved whether the broker directs the consumer to another offset
+ * @param logId see {@link ContinuedPull}; null from a slave and from Apache RocketMQ
  */
-record PullResult(boolean moved, PullMessage.Answer offsets, List<PulledMessage> messages) {
+record PullResult(
+        boolean moved,
+        PullMessage.Answer offsets,
+        List<PulledMessage> messages,
+        @Nullable String logId) {
     static PullResult decode(String address, Command response, AssignedQueue queue, Namespace namespace) {
         List<PulledMessage> messages = switch (response.code()) {
             case ResponseCode.PULL_NOT_FOUND, ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
@@ -28,7 +35,10 @@ record PullResult(boolean moved, PullMessage.Answer offsets, List<PulledMessage>
             default -> messages(Rpc.checked(address, response).body(), queue, namespace);
         };
         return new PullResult(
-                response.code() == ResponseCode.PULL_OFFSET_MOVED, PullMessage.Answer.from(response.ext()), messages);
+                response.code() == ResponseCode.PULL_OFFSET_MOVED,
+                PullMessage.Answer.from(response.ext()),
+                messages,
+                response.ext().get(ContinuedPull.LOG_ID));
     }
 
     private static List<PulledMessage> messages(ByteBuffer body, AssignedQueue queue, Namespace namespace) {

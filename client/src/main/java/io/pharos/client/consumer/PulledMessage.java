@@ -1,10 +1,10 @@
 package io.pharos.client.consumer;
 
 import io.pharos.client.error.CorruptMessageException;
-import io.pharos.client.internal.BodyCodec;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.base.Clock;
 import io.pharos.client.error.InvalidArgumentException;
-import io.pharos.client.internal.BodyCodec;
 import io.pharos.client.message.Message;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
 import java.nio.ByteBuffer;

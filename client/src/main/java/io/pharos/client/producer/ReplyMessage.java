@@ -1,11 +1,11 @@
 package io.pharos.client.producer;
 
 import io.pharos.client.error.CorruptMessageException;
-import io.pharos.client.internal.BodyCodec;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PushReply;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
 import java.io.IOException;

@@ -6,9 +6,12 @@ import java.util.function.BooleanSupplier;
 public interface PausableConnection {
     /**
      * Stops reading the socket while a condition holds, so that TCP slows the peer down. Requests that were already read
-     * are still served. A pause ends after 10 s at the latest, so that the connection makes progress. Thread-safe.
+     * wait too. A pause ends after 10 s at the latest, so that the connection makes progress. Thread-safe.
      *
      * @param condition is polled on the connection's event loop
      */
     void pauseReadingWhile(BooleanSupplier condition);
+
+    /** Counts a rejected request. A connection with too many is paused briefly after each further one. Thread-safe. */
+    void rejected();
 }

@@ -1,0 +1,5 @@
+/** A Spring Boot application that places orders in a topic and ships them. */
+@NullMarked
+package com.example;
+
+import org.jspecify.annotations.NullMarked;
