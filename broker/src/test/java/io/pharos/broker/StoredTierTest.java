@@ -48,4 +48,25 @@ class StoredTierTest {
                     .containsExactly("old");
         }
     }
+
+    /** A stopped broker whose catalog knows the packs that lack a queue, and whose backups have sequence numbers and ids. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gapsAndDeduplicationIdsKeepOpening(boolean restored, @TempDir Path directory) throws Exception {
+        StoredFormatsTest.unzip("/formats/tier-ids-stopped.zip", directory);
+        long written = Long.parseLong(Files.readString(directory.resolve("written-millis")));
+        try (TierRig rig = new TierRig(directory, false)) {
+            rig.group.setClockAhead(Duration.ofMillis(written - Clock.system().wallMillis()));
+            if (restored) {
+                assertThat(rig.restore(1, false).warnings()).isEmpty();
+            }
+            Broker broker = rig.start(restored ? 1 : 0);
+
+            for (String body : List.of("first", "second", "new")) {
+                rig.send(broker, body);
+            }
+
+            assertThat(rig.group.bodies(broker)).containsExactly("first", "second", "new");
+        }
+    }
 }

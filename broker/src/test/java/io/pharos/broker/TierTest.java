@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.base.FileOps;
 import io.pharos.broker.tier.internal.Restore;
 import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetConsumeStats;
 import io.pharos.protocol.broker.GetMinOffset;
@@ -26,18 +27,23 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients' requests for messages that only the second tier has. */
+@Tag(Tags.INTEGRATION)
 class TierTest {
     @TempDir
     Path folder;
@@ -141,6 +147,32 @@ class TierTest {
         assertThat(bodies(rig.ask(broker, BrokerRig.pull("%DLQ%g", 0, 0)))).containsExactly("m2");
         await().untilAsserted(() -> assertThat(bodies(rig.ask(broker, BrokerRig.pull("%RETRY%g", 0, 0))))
                 .containsExactly("m3"));
+    }
+
+    @Test
+    void delayedAndHalfMessagesOutlastTheBrokersRetention() throws Exception {
+        rig = new TierRig(folder, false);
+        Broker broker = rig.start(0, "fileReservedTime", "1");
+        rig.ok(
+                broker,
+                new CreateTopic(
+                        new TopicConfig("T", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of("+reserve.time", "8760")),
+                        "TBW102",
+                        null));
+        rig.send(broker, "delayed", "DELAY=18");
+        rig.evict(broker);
+        rig.send(broker, "late", "TRAN_MSG=true", "PGROUP=producers");
+        rig.evict(broker);
+
+        rig.group.setClockAhead(Duration.ofMinutes(90));
+        await().until(() -> GetMinOffset.Answer.from(
+                                rig.ok(broker, new GetMinOffset("Filler", 0)).ext())
+                        .offset()
+                >= 10);
+        await().until(() -> rig.number(broker, "pharosOpenTransactions") == 0);
+        rig.ok(broker, new ResolveTransaction("late", true));
+        rig.group.setClockAhead(Duration.ofMinutes(121));
+        await().untilAsserted(() -> assertThat(rig.group.bodies(broker)).containsExactly("late", "delayed"));
     }
 
     @Test

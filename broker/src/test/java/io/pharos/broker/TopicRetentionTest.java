@@ -4,21 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
+import io.pharos.base.FileOps;
+import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetMinOffset;
 import io.pharos.protocol.broker.GetTopicConfig;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,10 +34,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention per topic, through the requests of running brokers. */
+@Tag(Tags.INTEGRATION)
 class TopicRetentionTest {
     private static final String[] SMALL_INDEX = {"maxHashSlotNum", "100", "maxIndexNum", "400"};
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
@@ -109,6 +118,64 @@ class TopicRetentionTest {
         assertThat(set(broker, "T", "-reserve.time", "").code()).isZero();
         broker.close();
         assertThat(group.bodies(group.start(0))).containsExactly("new");
+    }
+
+    @Test
+    void aGroupStartsAnAddedQueueAtItsMinimum() throws Exception {
+        Broker broker = single();
+        retain(broker, "T", 1);
+        group.send(broker, "expired");
+        group.setClockAhead(Duration.ofHours(2));
+        await().until(() -> min(broker, "T") == 1);
+        group.send(broker, "unexpired");
+        TopicConfig wider = new TopicConfig("T", 2, 2, 6, 0, false, "SINGLE_TAG", Map.of());
+        assertThat(group.rig.ask(broker, new CreateTopic(wider, "TBW102", null)).code())
+                .isZero();
+        for (String name : List.of("old", "new")) {
+            assertThat(group.rig
+                            .ask(broker, new CreateGroup(GroupConfig.of(name)))
+                            .code())
+                    .isZero();
+        }
+        QueryConsumerOffset ofNew = new QueryConsumerOffset("new", "T", 0, null);
+        assertThat(group.rig.ask(broker, ofNew).code()).isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+        for (String name : List.of("old", "new")) {
+            assertThat(group.rig
+                            .ask(broker, new UpdateConsumerOffset(name, "T", 1, 0))
+                            .code())
+                    .isZero();
+        }
+
+        Command ofOld = group.rig.ask(broker, new QueryConsumerOffset("old", "T", 0, null));
+        assertThat(QueryConsumerOffset.Answer.from(ofOld.ext()).offset()).isEqualTo(1);
+        assertThat(group.rig.ask(broker, ofNew).code())
+                .as("a group that has just begun chooses its own start")
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+    }
+
+    @Test
+    void queueBeyondAGapExpiresAfterItsTopicHasShrunk() throws Exception {
+        Broker broker = single();
+        TopicConfig wide = new TopicConfig("T", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of());
+        group.rig.ask(broker, new CreateTopic(wide, "TBW102", null));
+        group.rig.send(broker, "T", "urgent", Priorities.PROPERTY + "\0013\2");
+        retain(broker, "T", 1);
+
+        group.setClockAhead(Duration.ofHours(2));
+
+        await().until(() -> GetMinOffset.Answer.from(
+                                group.rig.ask(broker, new GetMinOffset("T", 3)).ext())
+                        .offset()
+                == 1);
+    }
+
+    @Test
+    void aClockJumpExpiresNothing() throws Exception {
+        Broker broker = single("clockJumpHoldSeconds", "86400");
+        group.send(broker, "kept");
+        group.setClockAhead(Duration.ofDays(730));
+        retain(broker, "T", 8_760);
+        await().during(Duration.ofMillis(1_200)).until(() -> min(broker, "T") == 0);
     }
 
     @Test
@@ -196,6 +263,30 @@ class TopicRetentionTest {
         awaitCheck(restarted, Duration.ofHours(50));
         assertThat(group.bodies(restarted)).containsExactly("day 1");
         assertThat(min(restarted, "Logs")).isEqualTo(1);
+    }
+
+    @Test
+    void aLostQueueWithoutMessagesContinuesAfterItsExpiredOffsets() throws Exception {
+        String allDay = IntStream.range(0, 24).mapToObj(Integer::toString).collect(Collectors.joining(";"));
+        Broker broker = single("fileReservedTime", "1", "deleteWhen", allDay, "flushConsumerOffsetInterval", "100");
+        retain(broker, "T", 1);
+        group.send(broker, "expired");
+        group.setClockAhead(Duration.ofHours(2));
+        await().until(() -> min(broker, "T") == 1);
+        group.rig.send(broker, "Logs", "x".repeat(600_000), "");
+        group.rig.send(broker, "Logs", "x".repeat(600_000), "");
+        group.setClockAhead(Duration.ofHours(4));
+        await().until(() -> min(broker, "Logs") > 0);
+        broker.close();
+        for (Path file : FileOps.system().list(group.directory(0))) {
+            if (file.getFileName().toString().matches("consumequeue|queues\\.gen-.*")) {
+                Files.move(file, directory.resolve(file.getFileName()));
+            }
+        }
+
+        Broker restarted = group.start(0);
+        group.send(restarted, "new");
+        assertThat(group.bodies(restarted)).containsExactly("new");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.store.internal.index.IndexHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks at the messages that an index proposes for one key: a hash says little, the record decides. Not thread-safe.
@@ -28,6 +30,7 @@ final class KeySearch implements LongPredicate {
     private long before = Long.MAX_VALUE;
     private long bytes;
     private int others;
+    private long unsearchedToMillis = -1;
 
     /**
      * Has looked at none yet.
@@ -94,7 +97,7 @@ final class KeySearch implements LongPredicate {
         }
         Set<Long> known = found.stream().map(MessageRecord::physicalOffset).collect(Collectors.toSet());
         try {
-            tier.reader()
+            unsearchedToMillis = tier.reader()
                     .findByKey(
                             query.topic(),
                             query.hash(),
@@ -106,6 +109,7 @@ final class KeySearch implements LongPredicate {
             if (known.isEmpty()) {
                 throw new UncheckedIOException(outage);
             }
+            unsearchedToMillis = Math.min(query.toMillis(), tier.reader().lastMillis());
         }
     }
 
@@ -113,10 +117,14 @@ final class KeySearch implements LongPredicate {
         return found.size() < query.most() && bytes <= MOST_BYTES;
     }
 
-    /** Ends the search. The result is in the order of the log. */
-    List<MessageRecord> found() {
+    /** Ends the search. */
+    KeyMatches finish(@Nullable IndexHeader last) {
         searchTier();
         found.sort(Comparator.comparingLong(MessageRecord::physicalOffset));
-        return List.copyOf(found);
+        return new KeyMatches(
+                List.copyOf(found),
+                last == null ? 0 : last.endMillis(),
+                last == null ? 0 : last.end(),
+                unsearchedToMillis);
     }
 }

@@ -8,10 +8,9 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.batch.PlainBatch;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.file.StoreDirectory;
-import io.pharos.store.internal.index.IndexHeader;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.internal.queue.Expiry;
 import io.pharos.store.internal.queue.Queues;
 import io.pharos.store.internal.queue.TopicExpiry;
 import io.pharos.store.internal.recovery.StoreLoader;
@@ -233,6 +232,11 @@ public final class MessageStore implements AutoCloseable {
         return new StoreTiering(log, queues, reader, retention);
     }
 
+    /** What decides the age of messages. Not part of the public API. */
+    public Expiry expiry() {
+        return new StoreExpiry(queues, reader, retention);
+    }
+
     /** Records that had to be read to open the folder, because the last checkpoint did not vouch for them. */
     public long recordsRead() {
         return opened.records();
@@ -261,11 +265,7 @@ public final class MessageStore implements AutoCloseable {
         return writer.append(MessageEncoding.of(messages, settings), wait);
     }
 
-    /**
-     * As {@link #appendAll}, for a batch in its wire format; see {@link PlainBatch#of}. Not part of the public API.
-     *
-     * @return null if the batch is not plain; nothing was stored then
-     */
+    /** As {@link #appendAll}, for a {@link PlainBatch}. Stores nothing and returns null for any other. Not part of the public API. */
     public @Nullable CompletableFuture<Appended> appendIfPlain(Message batch, List<String> specialNames, boolean wait) {
         PlainBatch plain = PlainBatch.of(batch, settings.storeHost(), specialNames);
         return plain == null ? null : writer.append(plain, wait);
@@ -339,15 +339,15 @@ public final class MessageStore implements AutoCloseable {
         return queues.isUnopened(topic, queueId) || queues.inUse(topic, queueId) != null;
     }
 
+    /** Exceeds the id of every queue of a topic. Queues that never had a message leave gaps. Not part of the public API. */
+    public int queueIdLimit(String topic) {
+        return queues.idLimit(topic);
+    }
+
     /** Whether the message at an offset is likely in memory; false when there is none. */
     public boolean isInMemory(String topic, int queueId, long offset) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
-        if (queue == null || offset < queue.first() || offset >= queue.next()) {
-            return false;
-        }
-        Entries one = new Entries(1);
-        queue.read(offset, offset + 1, one);
-        return one.count() == 1 && !one.isHole(0) && reader.isInMemory(one.physical(0));
+        return queue != null && reader.isInMemory(queue, offset);
     }
 
     /** Whether what is at an offset of the log can be read without waiting for the disk. */
@@ -363,15 +363,8 @@ public final class MessageStore implements AutoCloseable {
      */
     public long offsetByTime(String topic, int queueId, long millis, boolean lower) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
-        if (queue == null) {
-            return 0;
-        }
         queues.trim();
-        if (lower) {
-            return reader.firstSince(queue, millis);
-        }
-        long behind = millis == Long.MAX_VALUE ? queue.readable() : reader.firstSince(queue, millis + 1);
-        return Math.max(reader.min(queue), behind - 1);
+        return queue == null ? 0 : lower ? reader.firstSince(queue, millis) : reader.lastUntil(queue, millis);
     }
 
     /** When the message at an offset was stored, milliseconds since 1970; -1 when there is none. */
@@ -413,10 +406,7 @@ public final class MessageStore implements AutoCloseable {
     public KeyMatches find(KeyQuery query) {
         KeySearch search = new KeySearch(reader, query, queues.begun(query.topic()));
         opened.keys().find(query.hash(), query.fromMillis(), query.toMillis(), search);
-        IndexHeader last = opened.keys().last();
-        return last == null
-                ? new KeyMatches(search.found(), 0, 0)
-                : new KeyMatches(search.found(), last.endMillis(), last.end());
+        return search.finish(opened.keys().last());
     }
 
     /** Why nothing is stored at present, and what to do; empty when messages are taken. */

@@ -4,6 +4,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.queue.ConsumeQueue;
+import io.pharos.store.internal.queue.Cutoff;
 import io.pharos.store.internal.queue.Entries;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.QueueSearch;
@@ -120,6 +121,16 @@ final class QueueReader {
 
     boolean isInMemory(long physical) {
         return log.end() - physical <= memoryBytes;
+    }
+
+    /** False if the queue has no message at the offset. */
+    boolean isInMemory(ConsumeQueue queue, long offset) throws IOException {
+        if (offset < queue.first() || offset >= queue.next()) {
+            return false;
+        }
+        Entries one = new Entries(1);
+        queue.read(offset, offset + 1, one);
+        return one.count() == 1 && !one.isHole(0) && isInMemory(one.physical(0));
     }
 
     /** Whether the disk may have to be asked, or has deleted it: a machine that was started anew has nothing in memory. */
@@ -436,6 +447,35 @@ final class QueueReader {
         long min = min(queue);
         long tiered = second == null || min >= from ? -1 : second.reader().firstSince(queue.name(), min, millis);
         return tiered < 0 ? found : Math.min(found, tiered);
+    }
+
+    /** Last offset whose message was stored at or before a time; the queue's first offset when all are younger. */
+    long lastUntil(ConsumeQueue queue, long millis) throws IOException {
+        long after = millis == Long.MAX_VALUE ? queue.readable() : firstSince(queue, millis + 1);
+        return Math.max(min(queue), after - 1);
+    }
+
+    /** As {@link Expiry#firstUnexpired}. The tier is searched first, so that no local store time expires its messages. */
+    long firstUnexpired(ConsumeQueue queue, Cutoff cutoff) throws IOException {
+        long logStart = log.start();
+        long localMin = queue.min(logStart);
+        long min = minOfBothTiers(queue, localMin);
+        TierReads second = tier();
+        long from = second == null || min >= localMin ? min : second.reader().firstUnexpired(queue.name(), min, cutoff);
+        if (from < localMin || from >= queue.readable() || logStart >= cutoff.keepFrom()) {
+            return Math.min(from, queue.readable());
+        }
+        // The first message decides whether a search is needed.
+        if (localStoreMillis(queue, from) >= cutoff.millis()) {
+            return from;
+        }
+        long found = QueueSearch.search(
+                queue,
+                from,
+                queue.readable(),
+                cutoff.millis(),
+                (entries, i) -> entries.physical(i) < cutoff.keepFrom() ? storeMillis(entries, i) : Long.MAX_VALUE);
+        return logStart == log.start() ? found : from;
     }
 
     private long storeMillis(Entries entries, int i) throws IOException {

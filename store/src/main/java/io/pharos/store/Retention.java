@@ -8,6 +8,7 @@ import io.pharos.store.internal.file.FileDeleter;
 import io.pharos.store.internal.index.KeyIndex;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.Cutoff;
 import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.queue.Queues;
 import io.pharos.store.internal.queue.TopicExpiry;
@@ -47,6 +48,9 @@ final class Retention {
     private static final int MOST_REFUSED = 3;
 
     private static final String DELETED = "deleted-";
+
+    final RetentionClock time;
+    final WaitingMessages waiting;
 
     private final StoreSettings store;
     private final CommitLog log;
@@ -115,6 +119,8 @@ final class Retention {
         this.writer = writer;
         this.disk = disk;
         this.clock = clock;
+        time = new RetentionClock(store.root(), clock, writer::mark);
+        waiting = new WaitingMessages(queues);
     }
 
     /** When the last message of a segment was stored, or a little later. */
@@ -145,6 +151,7 @@ final class Retention {
 
     /** Deletes what is older than it has to be, whatever the hour. */
     void deleteExpired() {
+        time.endStartupHold();
         requested = true;
     }
 
@@ -181,8 +188,13 @@ final class Retention {
         return percent;
     }
 
+    private long keepMillis() {
+        return Math.max(settings.keep().toMillis(), expiry.minKeepMillis());
+    }
+
+    /** By the wall clock, so only for decisions that delete nothing. */
     private long expiredBeforeMillis() {
-        return clock.wallMillis() - Math.max(settings.keep().toMillis(), expiry.minKeepMillis());
+        return clock.wallMillis() - keepMillis();
     }
 
     void expireBy(TopicExpiry topics) {
@@ -270,8 +282,9 @@ final class Retention {
      */
     void step(Checkpoints checkpoints) {
         try {
-            deleteDisplaced();
-            takeFirst(checkpoints);
+            Cutoff cutoff = time.cutoff(keepMillis());
+            deleteDisplaced(cutoff);
+            takeFirst(checkpoints, cutoff);
             readFirstMillis();
             failing = false;
         } catch (IOException failure) {
@@ -292,16 +305,16 @@ final class Retention {
         }
     }
 
-    private void deleteDisplaced() {
+    private void deleteDisplaced(Cutoff cutoff) {
         if (remains.isEmpty()) {
             boolean needsSpace = settings.force() && percent > settings.forcePercent();
-            displaced.deleteFirst(needsSpace ? Long.MAX_VALUE : expiredBeforeMillis(), remains);
+            displaced.deleteFirst(needsSpace ? Long.MAX_VALUE : cutoff.millis(), remains);
         }
     }
 
-    private void takeFirst(Checkpoints checkpoints) throws IOException {
+    private void takeFirst(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
         boolean hasTime = leaving.size() < MOST_LEAVING && remains.isEmpty();
-        Segment first = removed == null && hasTime ? takeNext(checkpoints) : removed;
+        Segment first = removed == null && hasTime ? takeNext(checkpoints, cutoff) : removed;
         removed = first;
         if (first != null) {
             takeAway(first);
@@ -321,17 +334,17 @@ final class Retention {
     }
 
     /** Takes the first segment out of the log when its time has come. */
-    private @Nullable Segment takeNext(Checkpoints checkpoints) throws IOException {
+    private @Nullable Segment takeNext(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
         Segment[] segments = log.segments();
         if (segments.length < 2) {
             requested = false;
             return null;
         }
-        boolean expired = youngestMillis(segments) <= expiredBeforeMillis();
+        boolean expired = cutoff.covers(segments[0].end(), youngestMillis(segments));
         boolean due = requested
                 || percent > settings.cleanPercent()
                 || settings.deleteHours().contains(hour());
-        String why = expired && due
+        String why = expired && due && (isTiered() || !waiting.areIn(segments[0]))
                 ? "retention time expired"
                 : isForced(segments) ? "the disk is " + percent + " % full" : "";
         if (why.isEmpty() && exceedsLocalBytes(segments)) {

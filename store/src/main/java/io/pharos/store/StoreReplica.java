@@ -222,6 +222,11 @@ final class StoreReplica implements ReplicaLog {
     }
 
     @Override
+    public void beginTerm() {
+        queues.start();
+    }
+
+    @Override
     public void fence(@Nullable String reason) {
         writer.fence(reason == null ? null : new StoreRefused(StoreRefused.Reason.UNAVAILABLE, reason));
     }

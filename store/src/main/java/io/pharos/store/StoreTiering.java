@@ -36,6 +36,12 @@ record StoreTiering(CommitLog log, Queues queues, QueueReader reader, Retention 
     }
 
     @Override
+    public void resumeQueue(QueueKey queue, long offset) throws IOException {
+        queues.resumeAt(queue, offset);
+        queues.findOrCreate(queue.topic(), queue.queueId()).start();
+    }
+
+    @Override
     public Map<String, Map<Integer, Long>> queueEndsAt(long logOffset) throws IOException {
         Map<String, Map<Integer, Long>> ends = new HashMap<>();
         for (QueueKey name : queues.names()) {

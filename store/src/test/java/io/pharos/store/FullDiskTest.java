@@ -3,12 +3,13 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.log.Segment;
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,16 +21,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A disk that takes nothing more: nothing acknowledged is lost, and storing goes on by itself. */
 class FullDiskTest {
-    private static final Logger LOG = LoggerFactory.getLogger(FullDiskTest.class);
     private static final int DISK_KIB = 1_024;
     private static final int BALLAST = 256 * 1024;
 
@@ -218,12 +217,10 @@ class FullDiskTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tags.INTEGRATION)
     void aRealDiskThatFillsUpLosesNothing(boolean sync) throws Exception {
         boolean isMounted = run("mount", "-t", "tmpfs", "-o", "size=" + DISK_KIB + "k", "tmpfs", folder.toString());
-        if (!isMounted) {
-            LOG.warn("NOT TESTED: a real disk that fills up; this machine mounts nothing");
-        }
-        assumeTrue(isMounted, "this machine mounts nothing; the other test stands in");
+        Prerequisites.require(isMounted, "a real disk that fills up", "no mount is allowed");
         try {
             Path ballast = folder.resolve("ballast");
             Files.write(ballast, new byte[BALLAST]);

@@ -88,7 +88,9 @@ final class IndexRig {
         QueueReader reader = new QueueReader(opened.log(), opened.queues(), ReadLimits.DEFAULT, 1L << 30);
         KeySearch search = new KeySearch(reader, query, 0);
         opened.keys().find(query.hash(), query.fromMillis(), query.toMillis(), search);
-        return search.found().stream().map(record -> record.physicalOffset()).toList();
+        return search.finish(null).messages().stream()
+                .map(record -> record.physicalOffset())
+                .toList();
     }
 
     /** Ends as a broker does that is told to, does something to the files, and begins again. */

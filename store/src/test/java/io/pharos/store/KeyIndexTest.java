@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pharos.base.FileOps;
 import io.pharos.store.internal.file.FileDeleter;
 import io.pharos.store.internal.index.IndexFile;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +22,14 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@net.jqwik.api.Tag(Tags.SCALED)
+@Tag(Tags.SCALED)
 class KeyIndexTest {
     @TempDir
     private Path folder;
@@ -57,7 +62,7 @@ class KeyIndexTest {
         Path place = Files.createTempDirectory("key-index");
         IndexRig rig = new IndexRig(place, new KeyIndexSettings(true, 1 + random.nextInt(9), 6 + random.nextInt(40)));
         List<Stored> stored = new ArrayList<>();
-        for (int step = 0; step < (Boolean.getBoolean("long.runs") ? 60 : 20); step++) {
+        for (int step = 0; step < Soak.count(20, 60); step++) {
             for (int i = random.nextInt(20); i > 0; i--) {
                 stored.add(append(rig, random));
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
 import io.pharos.store.internal.log.Segment;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,15 +18,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Kills a process that stores messages, again and again, and looks at what it leaves behind. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class KillTest {
     private static final Logger LOG = LoggerFactory.getLogger(KillTest.class);
-    private static final int KILLS = Boolean.getBoolean("long.runs") ? 300 : 12;
+    private static final int KILLS = Soak.count(12, 300);
     private static final int MOST_LIFE_MILLIS = 300;
 
     /** What opening a folder takes, about. */
@@ -40,7 +45,7 @@ class KillTest {
 
     @Test
     void whatWasAcknowledgedOutlivesKillsAtAnyInstant() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Soak.seed();
         SplittableRandom random = new SplittableRandom(seed);
         int acknowledged = 0;
         DeedLedger ledger = new DeedLedger();

@@ -8,6 +8,7 @@ import io.pharos.protocol.message.BatchBody;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.store.internal.batch.PlainBatch;
@@ -15,6 +16,7 @@ import io.pharos.store.internal.index.BatchKeys;
 import io.pharos.store.internal.index.RecordKeys;
 import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -29,12 +31,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batch that is copied as it was sent must leave what storing its messages one by one leaves. */
+@Tag(Tags.SCALED)
 class PlainBatchTest {
     private static final List<String> NAMES =
             List.of("UNIQ_KEY", "KEYS", "TAGS", "KEY", "TAGS2", "UNIQ_KEZ", "WAIT", "", "a name of many words");
@@ -135,7 +139,7 @@ class PlainBatchTest {
         }
         disk.setFull(true);
         rig.work();
-        assertThat(rig.index().last().end()).isStrictlyBetween(offsets.get(40), offsets.get(41));
+        assertThat(rig.index().last().end()).isStrictlyBetween(offsets.get(20), offsets.get(21));
         disk.setFull(false);
         rig.work();
         rig.checkpoint();
@@ -218,7 +222,7 @@ class PlainBatchTest {
                     batch.bornHost(),
                     batch.reconsumeTimes(),
                     0,
-                    part.properties(),
+                    MessageProperties.open(part.properties(), 0) + batch.properties(),
                     part.body());
             RecordEncoder encoder = RecordEncoder.of(message, storeHost, DelayLevels.DEFAULT);
             assertThat(encoder.problem(StoreRig.SEGMENT)).isNull();
@@ -251,8 +255,8 @@ class PlainBatchTest {
     private static Message batch(String topic, List<String> properties, Random random) {
         ByteBuffer bytes = ByteBuffer.allocate(20_000).position(5);
         for (String text : properties) {
-            byte[] pairs = text.getBytes(UTF_8);
-            byte[] body = new byte[random.nextInt(60)];
+            byte[] pairs = ("UNIQ_KEY\u0001" + random.nextInt() + '\u0002' + text).getBytes(UTF_8);
+            byte[] body = new byte[1 + random.nextInt(60)];
             random.nextBytes(body);
             bytes.putInt(22 + body.length + pairs.length).putLong(0).putInt(random.nextInt());
             bytes.putInt(body.length).put(body).putShort((short) pairs.length).put(pairs);
@@ -266,7 +270,7 @@ class PlainBatchTest {
                 HOSTS.get(random.nextInt(2)),
                 random.nextInt(3),
                 0,
-                "",
+                random.nextInt(4) == 0 ? "" : "CLUSTER\u0001订单\u0002",
                 bytes.flip().position(5));
     }
 

@@ -9,6 +9,8 @@ import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import io.pharos.store.internal.log.Segment;
 import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes the power away from a store at random instants, again and again: any of what was not synced may be gone. */
+@Tag(Tags.SCALED)
 class PowerLossTest {
     private static final Logger LOG = LoggerFactory.getLogger(PowerLossTest.class);
-    private static final int FOLDERS = Boolean.getBoolean("long.runs") ? 1_500 : 40;
+    private static final int FOLDERS = Soak.count(40, 1_500);
     private static final int LOSSES = 4;
     private static final int STEPS = 120;
 
@@ -36,7 +40,7 @@ class PowerLossTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whatWasPromisedIsThereAfterLossesOfPower(boolean syncFlush) throws Exception {
-        long first = System.nanoTime();
+        long first = Soak.seed();
         int promised = 0;
         for (long seed = first; seed < first + FOLDERS; seed++) {
             try {

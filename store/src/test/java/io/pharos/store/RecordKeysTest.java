@@ -10,6 +10,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.internal.index.RecordKeys;
 import io.pharos.store.internal.log.RecordEncoder;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,8 +23,10 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tags.SCALED)
 class RecordKeysTest {
     private final RecordKeys keys = new RecordKeys();
 

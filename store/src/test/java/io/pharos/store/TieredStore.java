@@ -1,5 +1,6 @@
 package io.pharos.store;
 
+import io.pharos.base.Clock;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
 import io.pharos.store.internal.object.S3Settings;
@@ -13,6 +14,7 @@ import io.pharos.store.internal.tier.PackWriter;
 import io.pharos.store.internal.tier.QueueSpan;
 import io.pharos.store.internal.tier.TierReader;
 import io.pharos.store.internal.tier.Window;
+import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,11 +34,15 @@ final class TieredStore implements AutoCloseable {
     private final Path directory;
 
     TieredStore(MessageStore store, Path directory, long localBytes) throws IOException {
+        this(store, directory, localBytes, new ManualClock());
+    }
+
+    TieredStore(MessageStore store, Path directory, long localBytes, Clock clock) throws IOException {
         this.store = store;
         this.directory = directory;
         objects = ObjectStores.open("file://" + directory.resolve("bucket"), S3Settings.DEFAULTS);
         packs = new PackReader(objects, directory.resolve("indexes"), 32 << 20, Duration.ofMinutes(1));
-        reader = new TierReader(() -> catalog, packs);
+        reader = new TierReader(() -> catalog, packs, clock);
         catalog.apply(new CatalogChange.Claim(new Catalog.Identity("store", 0)), 0);
         store.localTier().attach(reader, catalog::uploadedTo, localBytes);
     }

@@ -16,6 +16,8 @@ import io.pharos.store.internal.tier.Pack;
 import io.pharos.store.internal.tier.PackName;
 import io.pharos.store.internal.tier.PackReader;
 import io.pharos.store.internal.tier.TierReader;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -33,13 +36,16 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag(Tags.SCALED)
 class TieredStoreTest {
     private static final long GIB = 1L << 30;
 
@@ -49,7 +55,7 @@ class TieredStoreTest {
     private final ManualClock clock = new ManualClock();
 
     static LongStream seeds() {
-        return LongStream.range(0, Boolean.getBoolean("long.runs") ? 30 : 1);
+        return Soak.seeds(1, 30);
     }
 
     private StoreSettings settings(int segmentBytes) {
@@ -108,6 +114,57 @@ class TieredStoreTest {
                 assertThat(tier.reader.firstSince(queue, 0, clock.wallMillis() + 1))
                         .isEqualTo(-1);
             }
+        }
+    }
+
+    @Test
+    void aQuietQueueNeedsOnlyItsOwnPacks() throws Exception {
+        QueueKey quiet = new QueueKey("T", 1);
+        try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
+                TieredStore tier = new TieredStore(store, folder, 0)) {
+            for (int window = 0; window <= 40; window++) {
+                store.append(StoreRig.message("T", window % 20 == 0 ? 1 : 0, "m" + window), true)
+                        .get();
+                tier.upload(topic -> 1);
+            }
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            tier.catalog.writeTo(snapshot);
+            Catalog restored = Catalog.readFrom(new ByteArrayInputStream(snapshot.toByteArray()));
+            Pack first = restored.packs().get(0);
+            try (TierReader reader = new TierReader(() -> restored, tier.packs, clock)) {
+                for (int offset : List.of(1, 0, 2)) {
+                    assertThat(StoreRig.body(reader.messageAt(quiet, offset))).isEqualTo("m" + 20 * offset);
+                }
+                assertThat(folder.resolve("indexes").toFile().list()).hasSize(3);
+
+                restored.apply(new CatalogChange.Expire(first, tier.packs.spans(first)), 0);
+                assertThat(StoreRig.body(reader.read(quiet, 1).get(0))).isEqualTo("m20");
+                assertThat(reader.endOffset(quiet)).isEqualTo(3);
+                assertThat(folder.resolve("indexes").toFile().list()).hasSize(3);
+            }
+        }
+    }
+
+    @Test
+    void aKeySearchSaysWhatItLeftOut() throws Exception {
+        try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
+                TieredStore tier = new TieredStore(store, folder, 0, clock)) {
+            for (int window = 0; window < 20; window++) {
+                store.append(StoreRig.message("T", 0, "m"), true).get();
+                tier.upload(topic -> 1);
+                clock.advance(Duration.ofSeconds(1));
+            }
+            List<Long> found = new ArrayList<>();
+            Predicate<MessageRecord> slowly = record -> {
+                clock.advance(Duration.ofSeconds(1));
+                return found.add(record.queueOffset());
+            };
+            int hash = RecordKeys.ofTag("T", "tag");
+            long rest = tier.reader.findByKey("T", hash, 0, Long.MAX_VALUE, Long.MAX_VALUE, slowly);
+            assertThat(rest).isEqualTo(store.storeTime("T", 0, 19 - found.size()));
+            assertThat(tier.reader.findByKey("T", hash, 0, rest, Long.MAX_VALUE, slowly))
+                    .isEqualTo(-1);
+            assertThat(found).hasSize(20).doesNotHaveDuplicates();
         }
     }
 
@@ -251,7 +308,7 @@ class TieredStoreTest {
             tier.upload(topic -> 1);
             await().until(() -> store.logStart() > 0);
 
-            try (TierReader reader = new TierReader(() -> outdated, tier.packs)) {
+            try (TierReader reader = new TierReader(() -> outdated, tier.packs, clock)) {
                 store.localTier().attach(reader, outdated::uploadedTo, 1);
                 assertThat(store.read("T", 0, 0, 1, 1 << 20, TagFilter.ALL).messages())
                         .isOne();

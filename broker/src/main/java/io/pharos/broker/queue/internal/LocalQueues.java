@@ -61,4 +61,9 @@ public record LocalQueues(MessageStore store) implements QueueSource {
             return OptionalLong.empty();
         }
     }
+
+    @Override
+    public long expiryMillis(long wallMillis) {
+        return Math.min(wallMillis, store.expiry().cutoff(0).millis());
+    }
 }

@@ -46,4 +46,9 @@ public interface QueueSource {
                     : new IOException(failure.getCause());
         }
     }
+
+    /** The time by which messages expire, which does not follow a sudden jump of the wall clock. */
+    default long expiryMillis(long wallMillis) {
+        return wallMillis;
+    }
 }

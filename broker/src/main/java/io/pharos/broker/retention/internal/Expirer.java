@@ -13,6 +13,8 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.queue.Cutoff;
+import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -21,6 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +46,8 @@ public final class Expirer implements MasterService {
     private final StateWriter log;
     private final MemoryAccount memory;
     private final Leases leases;
-    private final Clock clock;
+    private final BooleanSupplier isClockConfirmed;
+
     private final LogLimiter noise;
     private final Map<String, Check> checks = new HashMap<>();
     private final List<RetentionTable.Expiry> pending = new ArrayList<>();
@@ -65,6 +70,7 @@ public final class Expirer implements MasterService {
             StateWriter log,
             MemoryAccount memory,
             Leases leases,
+            BooleanSupplier isClockConfirmed,
             Clock clock) {
         this.topics = topics;
         this.table = table;
@@ -72,13 +78,31 @@ public final class Expirer implements MasterService {
         this.log = log;
         this.memory = memory;
         this.leases = leases;
-        this.clock = clock;
+        this.isClockConfirmed = isClockConfirmed;
+
         noise = new LogLimiter(clock, "retention", Duration.ofMinutes(1), 5);
     }
 
     @Override
     public void start() {
+        try {
+            for (String topic : table.topics()) {
+                resumeLostQueues(topic);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
         isMaster = true;
+    }
+
+    /** A queue without files and messages would start at 0, and its new messages would count as expired. */
+    private void resumeLostQueues(String topic) throws IOException {
+        for (Map.Entry<Integer, Long> queue :
+                table.get(topic).expiredBefore().toMap().entrySet()) {
+            if (!store.hasQueue(topic, queue.getKey())) {
+                store.localTier().resumeQueue(new QueueKey(topic, queue.getKey()), queue.getValue());
+            }
+        }
     }
 
     @Override
@@ -88,19 +112,21 @@ public final class Expirer implements MasterService {
 
     /** Expires the messages of the topics that are due. */
     public void run() {
-        if (!isMaster) {
+        if (!isMaster || !isClockConfirmed.getAsBoolean()) {
             checks.clear();
             return;
         }
         checks.keySet().retainAll(table.topics());
-        Map<String, Long> cutoffs = due(clock.wallMillis());
+        Map<String, Cutoff> cutoffs = due(store.expiry().cutoff(0).millis());
         if (cutoffs.isEmpty()) {
             return;
         }
-        Map<QueueName, Long> leased = leases.lowestVisibleAfter(cutoffs);
-        cutoffs.forEach((topic, cutoffMillis) -> {
+        Map<QueueName, Long> leased = leases.lowestVisibleAfter(cutoffs.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, topic -> topic.getValue().millis())));
+        cutoffs.forEach((topic, cutoff) -> {
             try {
-                expire(topic, requireNonNull(checks.get(topic)).version, cutoffMillis, leased);
+                expire(topic, requireNonNull(checks.get(topic)).version, cutoff, leased);
             } catch (IOException | UncheckedIOException failure) {
                 warn(topic, failure.toString());
             }
@@ -108,9 +134,9 @@ public final class Expirer implements MasterService {
         flush();
     }
 
-    /** The topics to check now, each with the store time before which its messages expire. */
-    private Map<String, Long> due(long nowMillis) {
-        Map<String, Long> cutoffs = new HashMap<>();
+    /** The topics to check now. */
+    private Map<String, Cutoff> due(long nowMillis) {
+        Map<String, Cutoff> cutoffs = new HashMap<>();
         for (String topic : table.topics()) {
             RetentionTable.Entry entry = table.get(topic);
             long retention = ReserveTime.toMillis(entry.hours());
@@ -123,13 +149,13 @@ public final class Expirer implements MasterService {
                     && retention < nowMillis
                     && RetentionPolicy.isActive(ReserveTime.hoursOf(topics.find(topic)), entry)) {
                 checks.put(topic, new Check(entry.version(), nowMillis));
-                cutoffs.put(topic, nowMillis - retention);
+                cutoffs.put(topic, store.expiry().cutoff(retention));
             }
         }
         return cutoffs;
     }
 
-    private void expire(String topic, long version, long cutoffMillis, Map<QueueName, Long> leased) throws IOException {
+    private void expire(String topic, long version, Cutoff cutoff, Map<QueueName, Long> leased) throws IOException {
         long begun = store.begun(topic);
         int queues = queueCount(topic);
         if (!memory.hasRoomFor(table.growth(topic, queues))) {
@@ -142,9 +168,8 @@ public final class Expirer implements MasterService {
             long limit = Math.min(
                     store.maxOffset(topic, queueId),
                     leased.getOrDefault(new QueueName(topic, queueId), Long.MAX_VALUE));
-            // The first message decides whether a search is needed.
-            if (min < limit && store.storeTime(topic, queueId, min) < cutoffMillis) {
-                long offset = Math.min(limit, store.offsetByTime(topic, queueId, cutoffMillis, true));
+            if (min < limit) {
+                long offset = Math.min(limit, store.expiry().firstUnexpired(new QueueKey(topic, queueId), cutoff));
                 if (offset > min) {
                     offsets.put(queueId, offset);
                 }
@@ -161,10 +186,7 @@ public final class Expirer implements MasterService {
     private int queueCount(String topic) {
         TopicConfig config = topics.find(topic);
         int count = config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
-        while (store.hasQueue(topic, count)) {
-            count++;
-        }
-        return count;
+        return Math.max(count, store.queueIdLimit(topic));
     }
 
     private void add(RetentionTable.Expiry expiry) {

@@ -1,6 +1,7 @@
 package io.pharos.broker.retention.internal;
 
 import io.pharos.broker.topic.Topics;
+import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.store.internal.queue.TopicExpiry;
 import java.util.HashMap;
@@ -62,6 +63,10 @@ public final class RetentionPolicy implements TopicExpiry {
 
     /** A topic's retention; {@link Long#MAX_VALUE} if it has no end. Never too short, even before the state is restored. */
     public long retentionMillis(String topic) {
+        if (topic.equals(HalfMessages.TOPIC)) {
+            // A discarded transaction can be committed as long as a broker without a tier would have its half message.
+            return Math.max(brokerMillis(), ReserveTime.toMillis(longestHours));
+        }
         long hours = ReserveTime.hoursOf(topics.find(topic));
         long own = ReserveTime.toMillis(hours);
         return isActive(hours, table.get(topic)) ? own : Math.max(own, brokerMillis());

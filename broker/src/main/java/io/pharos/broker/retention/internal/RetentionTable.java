@@ -3,6 +3,7 @@ package io.pharos.broker.retention.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -150,7 +151,7 @@ public final class RetentionTable implements StateComponent {
                 case SET -> new Entry(in.getLong(), offset, before.expiredBefore);
                 case RESTORE -> new Entry(in.getLong(), in.getLong(), QueueOffsets.NONE);
                 case EXPIRE -> expire(before, in);
-                default -> throw new IllegalArgumentException("unknown kind of retention change: " + kind);
+                default -> throw UnknownStateException.ofKind("retention", kind);
             };
             boolean isUnused = after.hours == ReserveTime.DEFAULT && after.expiredBefore.size() == 0 && kind != RESTORE;
             put(table, topic, isUnused ? null : after);
@@ -186,7 +187,7 @@ public final class RetentionTable implements StateComponent {
         bytes = 0;
         try {
             applyTo(restored, ByteBuffer.wrap(snapshot == null ? new byte[0] : snapshot), 0);
-        } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
+        } catch (BufferUnderflowException | UnknownStateException unreadable) {
             throw new IOException(
                     "the retention snapshot has an unknown format; use the version that wrote it", unreadable);
         }

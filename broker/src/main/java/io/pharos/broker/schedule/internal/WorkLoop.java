@@ -2,6 +2,7 @@ package io.pharos.broker.schedule.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.remoting.LogLimiter;
 import java.io.IOException;
@@ -26,6 +27,9 @@ public final class WorkLoop implements MasterService {
 
     /** Bounds the lateness after the wall clock jumps forward. */
     private static final long MAX_SLEEP_MILLIS = 1_000;
+
+    /** No step waits for the second tier, because all work shares the thread. */
+    private static final int MAX_REMOTE_REQUESTS = 32;
 
     private final Scheduler thread;
     private final Clock clock;
@@ -101,7 +105,9 @@ public final class WorkLoop implements MasterService {
             long now = clock.wallMillis();
             long delay = Math.min(MAX_SLEEP_MILLIS, Math.max(now, dueMillis) - now);
             try {
-                timer = thread.schedule(Duration.ofMillis(delay), this::run);
+                timer = thread.schedule(
+                        Duration.ofMillis(delay),
+                        () -> RemoteWaits.run(RemoteWaits.never(MAX_REMOTE_REQUESTS), this::run));
             } catch (RejectedExecutionException stopped) {
                 timer = null;
             }
@@ -125,7 +131,7 @@ public final class WorkLoop implements MasterService {
                 try {
                     return running ? work.step(now) : ScheduledWork.IDLE;
                 } catch (IOException | RuntimeException | Error failure) {
-                    if (noise.allows()) {
+                    if (!RemoteWaits.isPending(failure) && noise.allows()) {
                         LOG.warn("scheduled work is delayed work=[{}] reason=[{}]", name, failure.toString());
                     }
                     return now + RETRY_MILLIS;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the broker's clock with the bucket's, so that a clock that has jumped ahead expires nothing. Not thread-safe. */
+/** Compares the broker's clock with the bucket's, so that a clock that has jumped ahead expires nothing. Thread-safe. */
 final class BucketClock {
     static final String KEY = "clock";
 
@@ -18,26 +18,33 @@ final class BucketClock {
     private final Clock clock;
 
     /** The bucket's time minus the monotonic clock's. */
-    private @Nullable Long difference;
+    private volatile @Nullable Long difference;
 
     BucketClock(ObjectStore objects, Clock clock) {
         this.objects = objects;
         this.clock = clock;
     }
 
-    /** Throws if the broker's clock is ahead. A directory has no clock of its own. */
+    /** Whether the last {@link #check} shows that the broker's clock is not ahead now. A directory has no clock of its own. */
+    boolean confirms() {
+        Long known = difference;
+        return !ObjectStores.isS3(objects.url()) || (known != null && ahead(known) <= TOLERANCE.toMillis());
+    }
+
+    /** Throws if the broker's clock is ahead. May call the bucket. */
     void check() throws IOException {
-        if (!ObjectStores.isS3(objects.url()) || (difference != null && ahead(difference) <= TOLERANCE.toMillis())) {
+        if (confirms()) {
             return;
         }
         objects.put(KEY, new byte[1]);
         long bucketMillis = objects.head(KEY)
                 .orElseThrow(() -> new IOException("the object " + KEY + " is missing after its upload"))
                 .modifiedMillis();
-        difference = bucketMillis - monotonicMillis();
-        if (ahead(difference) > TOLERANCE.toMillis()) {
-            throw new IOException("this broker's clock is " + ahead(difference) / 1000 + " s ahead of that of "
-                    + objects.url() + ", so no pack expires; correct the clock");
+        long measured = bucketMillis - monotonicMillis();
+        difference = measured;
+        if (ahead(measured) > TOLERANCE.toMillis()) {
+            throw new IOException("this broker's clock is " + ahead(measured) / 1000 + " s ahead of that of "
+                    + objects.url() + ", so no message expires; correct the clock");
         }
     }
 

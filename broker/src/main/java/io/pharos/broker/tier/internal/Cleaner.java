@@ -1,6 +1,8 @@
 package io.pharos.broker.tier.internal;
 
 import io.pharos.store.internal.object.NoSuchObjectException;
+import io.pharos.store.internal.queue.Expiry;
+import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.CorruptPackException;
@@ -31,10 +33,12 @@ final class Cleaner {
 
     private final TierContext context;
     private final CatalogLog log;
-    private final BucketClock bucketClock;
 
     /** For packs that were checked and kept, the topic with the longest retention. */
     private final Map<PackName, String> holders = new HashMap<>();
+
+    /** For packs that are old enough to expire, the messages that still wait for their delivery. */
+    private final Map<PackName, QueueSpan> awaited = new HashMap<>();
 
     /** Abandoned uploads whose objects this master has deleted once. */
     private final Set<String> deleted = new HashSet<>();
@@ -42,7 +46,6 @@ final class Cleaner {
     Cleaner(TierContext context, CatalogLog log) {
         this.context = context;
         this.log = log;
-        bucketClock = new BucketClock(context.objects(), context.clock());
     }
 
     /** The last backup lists the packs that have expired since, so a restore needs them until the next one. */
@@ -62,7 +65,9 @@ final class Cleaner {
 
     /** In each retention class, packs are checked from the oldest on, up to one that is kept and younger than its class. */
     private boolean expire() throws IOException {
-        long now = context.clock().wallMillis();
+        context.bucketClock().check();
+        Expiry expiry = context.store().expiry();
+        Map<QueueKey, Long> waiting = expiry.waiting();
         Set<Integer> finishedClasses = new HashSet<>();
         int checked = 0;
         for (Pack pack : log.catalog().packs()) {
@@ -70,29 +75,38 @@ final class Cleaner {
             if (finishedClasses.contains(hours)) {
                 continue;
             }
-            long age = now - pack.lastMillis();
+
             String holder = holders.get(pack.name());
-            if (holder == null || !keeps(holder, age)) {
+            QueueSpan span = awaited.get(pack.name());
+            if ((holder == null || !keeps(holder, pack)) && (span == null || !waits(span, waiting))) {
                 if (++checked > MAX_PER_STEP) {
                     return true;
                 }
-                if (tryExpire(pack, age)) {
+                if (tryExpire(pack, waiting)) {
                     continue;
                 }
             }
-            if (age < TimeUnit.HOURS.toMillis(hours)) {
+            if (!isOlderThan(TimeUnit.HOURS.toMillis(hours), pack)) {
                 finishedClasses.add(hours);
             }
         }
         return false;
     }
 
-    private boolean keeps(String topic, long age) {
-        return log.catalog().topicBytes().containsKey(topic)
-                && context.retentionMillis().applyAsLong(topic) >= age;
+    private boolean isOlderThan(long millis, Pack pack) {
+        return context.store().expiry().cutoff(millis).covers(pack.to(), pack.lastMillis());
     }
 
-    private boolean tryExpire(Pack pack, long age) throws IOException {
+    private static boolean waits(QueueSpan span, Map<QueueKey, Long> waiting) {
+        return span.end() > waiting.getOrDefault(span.queue(), Long.MAX_VALUE);
+    }
+
+    private boolean keeps(String topic, Pack pack) {
+        return log.catalog().topicBytes().containsKey(topic)
+                && !isOlderThan(context.retentionMillis().applyAsLong(topic), pack);
+    }
+
+    private boolean tryExpire(Pack pack, Map<QueueKey, Long> waiting) throws IOException {
         Catalog catalog = log.catalog();
         List<QueueSpan> spans;
         Stream<String> topics;
@@ -112,14 +126,21 @@ final class Cleaner {
         }
         String holder =
                 topics.max(Comparator.comparingLong(context.retentionMillis())).orElse(null);
-        if (holder != null && keeps(holder, age)) {
+        if (holder != null && keeps(holder, pack)) {
             holders.put(pack.name(), holder);
             return false;
         }
+        for (QueueSpan span : spans) {
+            if (catalog.isVisible(span.queue(), pack) && waits(span, waiting)) {
+                awaited.put(pack.name(), span);
+                return false;
+            }
+        }
         Owner.require(context.objects(), log, context.settings());
-        bucketClock.check();
+        context.bucketClock().check();
         log.commit(new CatalogChange.Expire(pack, spans));
         holders.remove(pack.name());
+        awaited.remove(pack.name());
         return true;
     }
 
@@ -153,6 +174,10 @@ final class Cleaner {
 
     private boolean isFinal(Catalog.Tombstone tombstone) {
         return tombstone.abandonedMillis() < 0
-                || context.clock().wallMillis() - tombstone.abandonedMillis() >= SWEEP_AFTER.toMillis();
+                || tombstone.abandonedMillis()
+                        <= context.store()
+                                .expiry()
+                                .cutoff(SWEEP_AFTER.toMillis())
+                                .millis();
     }
 }

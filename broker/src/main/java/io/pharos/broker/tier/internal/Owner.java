@@ -5,9 +5,11 @@ import io.pharos.store.internal.object.NoSuchObjectException;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
+import io.pharos.store.internal.tier.Pack;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,8 +35,9 @@ record Owner(Catalog.Identity identity, String broker) {
             return null;
         }
         if (!text.matches()) {
-            throw new IOException("the object " + KEY + " in " + objects.url()
-                    + " is corrupt, or no broker wrote it; check tieredStoreUrl");
+            throw new IOException(
+                    "the object " + KEY + " in " + objects.url()
+                            + " is corrupt, or no broker wrote it; check tieredStoreUrl, and if that is right, delete the object");
         }
         return new Owner(new Catalog.Identity(text.group(1), Integer.parseInt(text.group(2))), text.group(3));
     }
@@ -47,15 +50,39 @@ record Owner(Catalog.Identity identity, String broker) {
         return List.of("store=" + identity.id(), "generation=" + identity.generation(), "broker=" + broker);
     }
 
+    /** Whether this is the group's owner, as far as a replica that may not have the claim yet can tell. */
+    boolean isOf(Catalog catalog, TierSettings settings) {
+        return broker.equals(brokerOf(settings)) && (catalog.identity() == null || identity.equals(catalog.identity()));
+    }
+
+    private static String brokerOf(TierSettings settings) {
+        return settings.cluster() + "/" + settings.brokerName();
+    }
+
+    /** A copy of a store, such as a drill, would find its objects too, so only an operator can tell who the owner is. */
+    private static IOException missing(ObjectStore objects, Catalog catalog, String broker) throws IOException {
+        List<Pack> packs = catalog.packs();
+        String newest = packs.isEmpty()
+                ? catalog.backups().get(catalog.backups().size() - 1).key()
+                : packs.get(packs.size() - 1).key();
+        if (objects.head(newest).isEmpty()) {
+            return new IOException(
+                    objects.url() + " lacks the object " + KEY + ", so it is not where this broker has uploaded its"
+                            + " messages; correct tieredStoreUrl, or mount or restore the tier");
+        }
+        return new IOException(objects.url() + " has this broker's messages but has lost the object " + KEY
+                + ", so nothing is uploaded or deleted."
+                + " Unless this broker is a drill or a restore has replaced it, store that object with the lines "
+                + new Owner(Objects.requireNonNull(catalog.identity()), broker).lines());
+    }
+
     /** Claims a prefix without an owner, and throws if another store or broker owns it. */
     static void require(ObjectStore objects, CatalogLog log, TierSettings settings) throws IOException {
-        String broker = settings.cluster() + "/" + settings.brokerName();
+        String broker = brokerOf(settings);
         Owner owner = read(objects);
         Catalog catalog = log.catalog();
         if (owner == null && !(catalog.packs().isEmpty() && catalog.backups().isEmpty())) {
-            throw new IOException(
-                    objects.url() + " lacks the object " + KEY + ", so it is not where this broker has uploaded its"
-                            + " messages; correct tieredStoreUrl, or mount or restore the tier");
+            throw missing(objects, catalog, broker);
         }
         if (owner == null && catalog.identity() == null) {
             log.commit(new CatalogChange.Claim(

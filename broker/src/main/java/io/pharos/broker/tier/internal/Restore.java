@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,7 +51,9 @@ public final class Restore {
      */
     public static Result run(ObjectStore objects, Path storeRoot, boolean takeOver) throws IOException {
         requireEmpty(storeRoot);
-        List<ObjectInfo> backups = objects.list(BackupArchive.PREFIX);
+        List<ObjectInfo> backups = objects.list(BackupArchive.PREFIX).stream()
+                .sorted(Comparator.comparing(ObjectInfo::key, BackupArchive.ORDER))
+                .toList();
         if (backups.isEmpty()) {
             throw new IOException(
                     objects.url() + " has no backup; check the URL. A broker uploads one only with tieredBackup=true");

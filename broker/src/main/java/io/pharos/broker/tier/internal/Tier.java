@@ -7,6 +7,7 @@ import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.store.MessageStore;
 import io.pharos.store.internal.object.ObjectStore;
+import io.pharos.store.internal.queue.QueueKey;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.Pack;
@@ -41,6 +42,7 @@ public final class Tier implements MasterService, AutoCloseable {
     private final @Nullable TierContext context;
     private final TierReader reader;
     private final Backlog backlog;
+    private final UploadedByMaster uploadedByMaster = new UploadedByMaster();
     private final LongAdder uploadFailures = new LongAdder();
     private volatile @Nullable Term term;
     private long tidyNanos;
@@ -84,26 +86,64 @@ public final class Tier implements MasterService, AutoCloseable {
                         state,
                         objects,
                         new PackReader(objects, indexes, settings.cacheBytes(), settings.readWait()),
+                        new BucketClock(objects, clock),
                         retentionMillis,
                         mayGrow,
                         clock);
-        reader = new TierReader(state::catalog, context == null ? null : context.packs());
+        reader = new TierReader(state::catalog, context == null ? null : context.packs(), clock);
         backlog = new Backlog(store.log(), state);
         tidyNanos = clock.monotonicNanos();
         store.localTier()
-                .attach(reader, () -> isActive() ? state.persistedUploadedTo() : Long.MAX_VALUE, settings.localBytes());
+                .attach(
+                        reader,
+                        () -> isActive()
+                                ? Math.max(state.persistedUploadedTo(), uploadedByMaster.offset())
+                                : Long.MAX_VALUE,
+                        settings.localBytes());
     }
 
     private boolean isActive() {
         return context != null || reader.isInUse();
     }
 
+    /** False while the clock of an S3 service is unknown, or the broker's is ahead of it. Never calls the bucket. */
+    public boolean isClockConfirmed() {
+        return context == null || context.bucketClock().confirms();
+    }
+
     public StateComponent state() {
         return state;
     }
 
+    /** After the state log has started: lets queues that have lost their files continue after their messages in the tier. */
+    public void resumeLostQueues() throws IOException {
+        Catalog catalog = state.catalog();
+        if (settings.detach() || store.logEnd() == store.logStart()) {
+            return;
+        }
+        for (QueueKey queue : catalog.queues()) {
+            long uploadedTo = catalog.uploadedTo(queue);
+            // A slave may still be copying the queue's records.
+            if (queue.queueId() >= 0
+                    && uploadedTo <= store.logEnd()
+                    && store.begun(queue.topic()) < uploadedTo
+                    && !store.hasQueue(queue.topic(), queue.queueId())) {
+                try {
+                    store.localTier().resumeQueue(queue, reader.endOffset(queue));
+                } catch (IOException failure) {
+                    throw new IOException(
+                            "the consume queue " + queue + " is lost, and its end cannot be read from the second tier: "
+                                    + failure.getMessage() + "; repair the tier, and start the broker again",
+                            failure);
+                }
+            }
+        }
+    }
+
     @Override
     public void start() {
+        uploadedByMaster.forget();
+        reader.setCatalogLags(false);
         CatalogLog changes = new CatalogLog(log, state, store.log());
         Catalog catalog = state.catalog();
         // New messages would get the offsets of uploaded ones, and would count as uploaded.
@@ -147,6 +187,9 @@ public final class Tier implements MasterService, AutoCloseable {
                 LOG.warn("second tier detached, its objects stay and are no longer read packs=[{}]", packs);
             }
             tidy(current == null);
+            if (current == null && context != null && (now || store.refusal().isPresent())) {
+                uploadedByMaster.check(context, now, () -> reader.setCatalogLags(true));
+            }
         } catch (IOException failure) {
             LOG.debug("maintenance of the second tier failed, retrying", failure);
             return false;

@@ -22,6 +22,7 @@ record TierContext(
         TierState tier,
         ObjectStore objects,
         PackReader packs,
+        BucketClock bucketClock,
         ToLongFunction<String> retentionMillis,
         BooleanSupplier mayGrow,
         Clock clock) {

@@ -1,6 +1,7 @@
 package io.pharos.broker.tier.internal;
 
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.internal.replication.Wire;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
@@ -89,6 +90,8 @@ final class TierState implements StateComponent {
             partsId = 0;
             try {
                 catalog.apply(CatalogChange.decode(Compression.expand(whole)), offset);
+            } catch (CatalogChange.UnknownKindException newer) {
+                throw UnknownStateException.ofKind("tier", newer.kind());
             } catch (IOException malformed) {
                 throw new UncheckedIOException(malformed);
             }

@@ -223,7 +223,8 @@ final class Uploader {
             context.tier().writeCatalog(out);
         }
         Path file = spool.resolve("backup");
-        String key = BackupArchive.write(directory, file, generation(), manifest.offset());
+        String key = BackupArchive.write(
+                directory, file, generation(), manifest.offset(), BackupArchive.nextSequence(context.objects()));
         return new Upload(
                 new LinkedHashMap<>(Map.of(key, file)),
                 new CatalogChange.CommitBackup(new Catalog.Backup(key, manifest.offset(), manifest.millis())));

@@ -5,6 +5,7 @@ import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.tier.internal.TierStatus;
 import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.broker.topic.Topics;
+import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.route.TopicConfig;
@@ -60,6 +61,7 @@ public final class StorageReport {
                 store.logEnd() - store.logStart(),
                 store.diskPercent(),
                 measured.size(),
+                store.expiry().clockJumpMillis(),
                 tierStatus(tierOnly.values().stream().mapToLong(Long::longValue).sum()),
                 measured.stream().limit(maxTopics).toList());
     }
@@ -87,15 +89,39 @@ public final class StorageReport {
                 tierOnlyMessages,
                 status.backup(),
                 status.backupMillis(),
-                status.problem());
+                status.problem(),
+                localExcess(status));
+    }
+
+    private String localExcess(TierStatus status) {
+        long second = store.logStart() + store.log().segmentBytes();
+        if (tier.localBytes() == 0
+                || store.logEnd() - store.logStart() <= tier.localBytes()
+                || status.uploadedTo() < second) {
+            return "";
+        }
+        TopicConfig longest = topics.all().values().stream()
+                .max(Comparator.comparingLong(Deduplication::windowOf))
+                .orElse(null);
+        long window = longest == null ? 0 : Deduplication.windowOf(longest);
+        if (longest == null
+                || window == 0
+                || store.recordAt(second)
+                        .filter(first -> first.storeMillis() > clock.wallMillis() - window)
+                        .isEmpty()) {
+            return "";
+        }
+        return "the commit log exceeds tieredLocalBytes=" + tier.localBytes()
+                + ", because the deduplication window of topic " + longest.name() + " keeps the last " + window / 1_000
+                + " s of all topics on the local disk";
     }
 
     private StorageStatus.Topic measure(TopicConfig topic, long tierBytes, long tierOnlyMessages) throws IOException {
         String name = topic.name();
         long messages = 0;
         double bytes = 0;
-        int queues = Math.max(topic.readQueues(), topic.writeQueues());
-        for (int queueId = 0; queueId < queues || store.hasQueue(name, queueId); queueId++) {
+        int queues = Math.max(Math.max(topic.readQueues(), topic.writeQueues()), store.queueIdLimit(name));
+        for (int queueId = 0; queueId < queues; queueId++) {
             long max = store.maxOffset(name, queueId);
             long count = Math.max(0, max - store.minOffset(name, queueId));
             if (count > 0) {

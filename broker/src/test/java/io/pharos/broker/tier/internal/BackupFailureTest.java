@@ -59,8 +59,22 @@ class BackupFailureTest {
         Restore.run(bucket, folder.resolve("mistake"), true);
         long end = master.send("T", 0, "after").endOffset();
         master.work();
-        assertThat(master.catalog().uploadedTo()).isLessThan(end);
+        assertUploadsResumeWithThePrintedOwner(end);
+    }
 
+    /** Follows docs/tiered-storage.md. */
+    @Test
+    void lostOwnerCanBeWrittenAgain() throws IOException {
+        master.send("T", 0, "before");
+        master.work();
+        bucket.delete("owner");
+        long end = master.send("T", 0, "after").endOffset();
+        master.work();
+        assertUploadsResumeWithThePrintedOwner(end);
+    }
+
+    private void assertUploadsResumeWithThePrintedOwner(long end) throws IOException {
+        assertThat(master.catalog().uploadedTo()).isLessThan(end);
         String problem = master.tier.status().problem();
         String lines = problem.substring(problem.lastIndexOf('[') + 1, problem.lastIndexOf(']'));
         bucket.put("owner", (lines.replace(", ", "\n") + "\n").getBytes(UTF_8));

@@ -41,6 +41,7 @@ final class FaultyObjects implements ObjectStore {
 
     final AtomicInteger puts = new AtomicInteger();
     volatile boolean down;
+    volatile boolean isS3;
     volatile UnaryOperator<byte[]> responses = bytes -> bytes;
 
     private final ObjectStore real;
@@ -131,7 +132,7 @@ final class FaultyObjects implements ObjectStore {
 
     @Override
     public String url() {
-        return real.url();
+        return isS3 ? "s3://bucket/prefix" : real.url();
     }
 
     /** The bucket outlives its brokers. */

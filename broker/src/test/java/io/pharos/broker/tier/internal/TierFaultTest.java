@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.base.Clock;
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.remoting.WorkerPool;
 import io.pharos.store.Found;
 import io.pharos.store.TagFilter;
 import io.pharos.store.internal.object.ObjectInfo;
@@ -18,8 +21,11 @@ import io.pharos.store.internal.tier.CatalogChange;
 import io.pharos.store.internal.tier.Pack;
 import io.pharos.store.internal.tier.PackReader;
 import io.pharos.store.internal.tier.TierReader;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +37,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills, failovers and a failing bucket at each step of uploads and deletions. {@code -Dseed=N} repeats a run. */
+@Tag(Tags.SCALED)
 class TierFaultTest {
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-    private static final long SEED = Long.getLong("seed", LONG ? new Random().nextLong() : 1);
+    private static final long SEED = Soak.seed();
     private static final List<String> WRITES = List.of("put packs", "put backups", "delete packs", "delete backups");
     private static final Map<String, Duration> RETENTIONS =
             Map.of("short", Duration.ofHours(1), "medium", Duration.ofHours(5), "long", Duration.ofDays(10_000));
@@ -102,7 +110,7 @@ class TierFaultTest {
             round(false);
         }
         List<Runnable> faults = new ArrayList<>();
-        for (int repetition = 0; repetition < (LONG ? 20 : 1); repetition++) {
+        for (int repetition = 0; repetition < Soak.count(1, 20); repetition++) {
             for (String write : WRITES) {
                 for (FaultyObjects.Fault fault : FaultyObjects.Fault.values()) {
                     faults.add(() -> bucket.arm(write, write.equals("put packs") ? random.nextInt(3) : 0, fault));
@@ -179,7 +187,7 @@ class TierFaultTest {
         Catalog catalog = node.catalog();
         assertThat(node.log.store().logStart()).isLessThanOrEqualTo(catalog.uploadedTo());
         try (PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22, readWait);
-                TierReader reader = new TierReader(() -> catalog, packs)) {
+                TierReader reader = new TierReader(() -> catalog, packs, clock)) {
             for (Map.Entry<QueueKey, List<Sent>> queue : sent.entrySet()) {
                 List<Sent> uploaded = queue.getValue().stream()
                         .filter(each -> each.endOffset <= catalog.uploadedTo())
@@ -265,6 +273,65 @@ class TierFaultTest {
     }
 
     @Test
+    void hangingBucketHoldsUpNoLocalWork() throws Exception {
+        QueueKey queue = tierOnly();
+        master.close();
+        readWait = Duration.ofMinutes(10);
+        master = node("first", "b");
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        bucket.responses = bytes -> {
+            released.join();
+            return bytes;
+        };
+        try (WorkerPool pool = new WorkerPool("reads", 1, 10)) {
+            List<CompletableFuture<Long>> tiered = Stream.generate(
+                            () -> CompletableFuture.supplyAsync(() -> firstStoreTime(queue), pool))
+                    .limit(4)
+                    .toList();
+            try {
+                assertThat(CompletableFuture.supplyAsync(() -> "local", pool)).succeedsWithin(Duration.ofMinutes(1));
+                RemoteWaits.run(
+                        RemoteWaits.never(1),
+                        () -> assertThat(firstStoreTime(queue)).isEqualTo(-1));
+                assertThat(tiered).noneMatch(CompletableFuture::isDone);
+            } finally {
+                released.complete(null);
+            }
+            assertThat(tiered).map(CompletableFuture::join).containsOnly(clock.wallMillis());
+        }
+        assertThat(master.tier.status().readFailures()).isZero();
+    }
+
+    private long firstStoreTime(QueueKey queue) {
+        try {
+            return master.log.store().storeTime(queue.topic(), queue.queueId(), 0);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Test
+    void slaveThatCannotStoreTheCommitsDeletesWhatTheMasterHasUploaded() throws IOException {
+        slave = node("second", "b");
+        slave.follow();
+        bucket.down = true;
+        send(800);
+        slave.replicate(master);
+        slave.log.snapshot();
+        slave.work();
+        bucket.down = false;
+        master.work();
+
+        slave.work();
+        await().until(() -> slave.log.store().logStart() > 0);
+        assertThatThrownBy(() -> slave.log.store().read("long", 0, 0, 1, 1 << 20, TagFilter.ALL))
+                .hasMessageContaining("read from the master");
+
+        slave.replicate(master);
+        checkMessages(slave);
+    }
+
+    @Test
     void outageIsReportedAndTheUploadsCatchUp() throws IOException {
         master.work();
         bucket.down = true;
@@ -311,6 +378,56 @@ class TierFaultTest {
                 .map(pack -> pack.name().retentionHours())
                 .containsExactly(1, 5);
         assertThat(master.tier.topicBytes()).containsEntry("long", 0L);
+    }
+
+    @Test
+    void restoreTakesTheBackupOfAPromotedSlaveWithAShorterLog() throws IOException {
+        slave = node("second", "b");
+        slave.follow();
+        master.work();
+        slave.replicate(master);
+        send(100);
+        master.work();
+        long lostEnd = master.log.store().logEnd();
+
+        slave.lead();
+        long end = slave.send("long", 0, "after the promotion").endOffset();
+        slave.work();
+
+        assertThat(Restore.run(real, folder.resolve("restored"), false).logOffset())
+                .isBetween(end, lostEnd)
+                .isEqualTo(slave.catalog().backups().get(1).offset());
+    }
+
+    @Test
+    void clockIsConfirmedOnlyWhileItIsNotAheadOfTheBuckets() {
+        bucket.isS3 = true;
+        assertThat(master.tier.isClockConfirmed()).isFalse();
+        send(3);
+        master.work();
+        assertThat(master.tier.isClockConfirmed()).isTrue();
+
+        clock.jumpWallTo(Clock.system().wallMillis() + Duration.ofDays(730).toMillis());
+        assertThat(master.tier.isClockConfirmed()).isFalse();
+        master.work();
+        assertThat(master.tier.status().problem()).contains("no message expires");
+        assertThat(master.catalog().packs()).hasSize(3);
+    }
+
+    @Test
+    void packStaysWhileAMessageInItWaits() {
+        AtomicLong firstWaiting = new AtomicLong();
+        master.log.store().expiry().keepWaiting(() -> Map.of(new QueueKey("short", 0), firstWaiting.get()));
+        for (int i = 0; i < 2; i++) {
+            master.send("short", 0, "m");
+            master.work();
+        }
+        clock.advance(Duration.ofHours(2));
+        for (int packs = 2; packs >= 0; packs--) {
+            master.work();
+            assertThat(master.catalog().packs()).hasSize(packs);
+            firstWaiting.incrementAndGet();
+        }
     }
 
     @Test

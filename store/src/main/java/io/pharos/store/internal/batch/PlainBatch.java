@@ -3,12 +3,14 @@ package io.pharos.store.internal.batch;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
+import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.internal.index.BatchKeys;
 import io.pharos.store.internal.log.PendingRecords;
 import io.pharos.store.internal.log.RecordEncoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ public final class PlainBatch implements PendingRecords {
     /** Encodes the shared fields, as a record without body and properties. */
     private final RecordEncoder empty;
 
+    /** The properties that follow those of each message. */
+    private final byte[] added;
+
     private final int[] sizes;
     private final int[] checksums;
     private final int[] tagsCodes;
@@ -46,6 +51,7 @@ public final class PlainBatch implements PendingRecords {
         this.shared = shared;
         this.empty = empty;
         batch = shared.body().slice();
+        added = shared.properties().getBytes(StandardCharsets.UTF_8);
         sizes = new int[count];
         checksums = new int[count];
         tagsCodes = new int[count];
@@ -56,9 +62,10 @@ public final class PlainBatch implements PendingRecords {
     /**
      * Checks a batch and computes its checksums and hashes.
      *
-     * @param shared has the fields that all messages share, and the batch as its body; flag and properties are ignored
+     * @param shared has the fields that all messages share, and the batch as its body. Its flag is ignored. Its
+     *     properties are added to each message's, and must have no key or tag
      * @param specialNames a property whose name starts with one of these needs more than storing
-     * @return null unless the batch is valid and plain
+     * @return null unless the batch is valid and plain, and each message has a body and a unique key
      */
     public static @Nullable PlainBatch of(Message shared, Host storeHost, List<String> specialNames) {
         int count = countOf(shared.body());
@@ -77,6 +84,7 @@ public final class PlainBatch implements PendingRecords {
                 storeHost,
                 DelayLevels.DEFAULT);
         if (count == 0
+                || shared.properties().indexOf(0) >= 0
                 || empty.problem(Integer.MAX_VALUE) != null
                 || (shared.sysFlag() & SysFlag.TRANSACTION) != 0
                 || shared.topic().equals(DelayLevels.TOPIC)) {
@@ -111,10 +119,15 @@ public final class PlainBatch implements PendingRecords {
             int bodyBytes = batch.getInt(at + BODY_LENGTH_AT);
             int bodyEnd = at + BODY_AT + bodyBytes;
             int end = at + FIXED_BYTES + contentBytes;
-            if (bodyBytes < 0
+            if (bodyBytes <= 0
                     || bodyBytes > contentBytes
                     || batch.getShort(bodyEnd) != contentBytes - bodyBytes
                     || !scanner.scan(bodyEnd + Short.BYTES, end)) {
+                return false;
+            }
+            // Some clients leave out the last separator.
+            int addedBytes = added.length + (batch.get(end - 1) == MessageProperties.END ? 0 : 1);
+            if (contentBytes - bodyBytes + addedBytes > MessageProperties.MAX_BYTES) {
                 return false;
             }
             crc.reset();
@@ -124,7 +137,7 @@ public final class PlainBatch implements PendingRecords {
             if (sent != 0 && (sent & Integer.MAX_VALUE) != checksums[i]) {
                 return false;
             }
-            sizes[i] = empty.size() + contentBytes;
+            sizes[i] = empty.size() + contentBytes + addedBytes;
             tagsCodes[i] = scanner.tagsCode();
             hashEnds[i] = scanner.count();
             at = end;
@@ -185,11 +198,17 @@ public final class PlainBatch implements PendingRecords {
             target.putLong(to + RecordFormat.PHYSICAL_OFFSET_AT, physicalOffset + to - at);
             // Body and properties follow their lengths in both formats. The topic goes between them.
             int body = Integer.BYTES + batch.getInt(from + BODY_LENGTH_AT);
-            int properties = sizes[i] - headerBytes - body - topicBytes;
+            int sent = batch.getShort(from + BODY_LENGTH_AT + body);
+            int lengthAt = to + headerBytes + body + topicBytes;
+            int propertiesAt = lengthAt + Short.BYTES;
+            int end = to + sizes[i];
             target.put(to + headerBytes, batch, from + BODY_LENGTH_AT, body);
             target.put(to + headerBytes + body, template, topicAt, topicBytes);
-            target.put(to + sizes[i] - properties, batch, from + BODY_LENGTH_AT + body, properties);
-            from += BODY_LENGTH_AT + body + properties;
+            target.putShort(lengthAt, (short) (end - propertiesAt));
+            target.put(propertiesAt, batch, from + BODY_LENGTH_AT + body + Short.BYTES, sent);
+            target.put(end - added.length - 1, (byte) MessageProperties.END);
+            target.put(end - added.length, added);
+            from += BODY_LENGTH_AT + body + Short.BYTES + sent;
             to += sizes[i];
         }
     }

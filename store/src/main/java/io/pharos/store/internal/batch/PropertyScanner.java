@@ -58,7 +58,7 @@ final class PropertyScanner {
         return powers;
     }
 
-    /** Scans the properties of the next message. Returns false unless they are well-formed ASCII without a special name. */
+    /** Scans the properties of the next message. Returns false unless they are well-formed ASCII, with a unique key and no special name. */
     boolean scan(int from, int to) {
         int uniqueKey = -1;
         int tag = -1;
@@ -93,7 +93,7 @@ final class PropertyScanner {
         add(uniqueKey);
         addKeys(keysAt, keysEnd);
         add(tag);
-        return true;
+        return uniqueKey >= 0;
     }
 
     /** Of the last message. */

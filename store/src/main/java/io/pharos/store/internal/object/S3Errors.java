@@ -40,6 +40,10 @@ final class S3Errors {
                 "the clocks of this machine and of the service differ too much; synchronize them with NTP";
             case "AuthorizationHeaderMalformed", "PermanentRedirect", "InvalidRegion" ->
                 "the bucket is in another region; correct tieredS3Region or tieredS3Endpoint";
+            case "PathStyleDomainForbidden", "SecondLevelDomainForbidden", "VirtualHostDomainRequired" ->
+                "the service wants the bucket in the host name; set tieredS3VirtualHosted=true";
+            case "InvalidObjectState" ->
+                "the object is archived; restore it to a storage class that can be read at once, and remove the lifecycle rule that archived it";
             case "BadDigest", "XAmzContentSHA256Mismatch" -> "the data was corrupted in transit; check the network";
             default -> {
                 if (status == 403) {

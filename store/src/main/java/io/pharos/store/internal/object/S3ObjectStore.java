@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -24,12 +25,14 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
-/** Objects in an S3 bucket. Each object is one PUT with Content-MD5, so no upload leaves parts behind. */
+/** Objects in an S3 bucket. An object is one PUT with Content-MD5 if it fits, because an interrupted multipart upload leaves its parts. */
 final class S3ObjectStore implements ObjectStore {
     private static final Duration BASE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -39,14 +42,19 @@ final class S3ObjectStore implements ObjectStore {
     /** What a request for a whole object is given time for. */
     private static final long SMALL_OBJECT_BYTES = 64 << 20;
 
+    /** Amazon S3 accepts 5 GB in one request, and 10,000 parts. */
+    private static final long MAX_PUT_BYTES = 4L << 30;
+
     private final S3Client client;
+    private final long maxPutBytes;
     private final String bucket;
     private final String base;
     private final String url;
     private final String endpoint;
 
-    private S3ObjectStore(S3Client client, String bucket, String prefix, String endpoint) {
+    private S3ObjectStore(S3Client client, String bucket, String prefix, String endpoint, long maxPutBytes) {
         this.client = client;
+        this.maxPutBytes = maxPutBytes;
         this.bucket = bucket;
         this.endpoint = endpoint;
         base = prefix.isEmpty() ? "" : prefix + "/";
@@ -54,7 +62,11 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     static ObjectStore open(String bucket, String prefix, S3Settings settings) throws IOException {
-        return new S3ObjectStore(S3Clients.build(settings), bucket, prefix, settings.endpoint());
+        return open(bucket, prefix, settings, MAX_PUT_BYTES);
+    }
+
+    static ObjectStore open(String bucket, String prefix, S3Settings settings, long maxPutBytes) throws IOException {
+        return new S3ObjectStore(S3Clients.build(settings), bucket, prefix, settings.endpoint(), maxPutBytes);
     }
 
     @Override
@@ -64,6 +76,10 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void put(String key, Path file) throws IOException {
+        if (Files.size(file) > maxPutBytes) {
+            putInParts(key, file);
+            return;
+        }
         String md5 = md5(Files.newInputStream(file));
         put(key, RequestBody.fromFile(file), Files.size(file), md5);
     }
@@ -76,6 +92,57 @@ final class S3ObjectStore implements ObjectStore {
                 () -> client.putObject(
                         put -> put.bucket(bucket).key(name).contentMD5(md5).overrideConfiguration(timeout(bytes)),
                         body));
+    }
+
+    private void putInParts(String key, Path file) throws IOException {
+        String name = name(key);
+        long size = Files.size(file);
+        String id = call(
+                        "writing",
+                        key,
+                        () -> client.createMultipartUpload(
+                                create -> create.bucket(bucket).key(name).overrideConfiguration(timeout(0))))
+                .uploadId();
+        try (FileChannel channel = FileChannel.open(file)) {
+            List<CompletedPart> parts = new ArrayList<>();
+            for (long at = 0; at < size; at += maxPutBytes) {
+                FileRange range = new FileRange(channel, at, Math.min(maxPutBytes, size - at));
+                int number = parts.size() + 1;
+                String md5 = md5(range.open());
+                UploadPartResponse stored = call(
+                        "writing",
+                        key,
+                        () -> client.uploadPart(
+                                part -> part.bucket(bucket)
+                                        .key(name)
+                                        .uploadId(id)
+                                        .partNumber(number)
+                                        .contentMD5(md5)
+                                        .overrideConfiguration(timeout(range.length())),
+                                RequestBody.fromContentProvider(
+                                        range::open, range.length(), "application/octet-stream")));
+                parts.add(CompletedPart.builder()
+                        .partNumber(number)
+                        .eTag(stored.eTag())
+                        .build());
+            }
+            var unused = call(
+                    "writing",
+                    key,
+                    () -> client.completeMultipartUpload(complete -> complete.bucket(bucket)
+                            .key(name)
+                            .uploadId(id)
+                            .multipartUpload(upload -> upload.parts(parts))
+                            .overrideConfiguration(timeout(size))));
+        } catch (IOException failure) {
+            try {
+                client.abortMultipartUpload(
+                        abort -> abort.bucket(bucket).key(name).uploadId(id).overrideConfiguration(timeout(0)));
+            } catch (SdkException | UncheckedIOException notAborted) {
+                failure.addSuppressed(explain("aborting the upload of", key, notAborted));
+            }
+            throw failure;
+        }
     }
 
     private static String md5(InputStream content) throws IOException {

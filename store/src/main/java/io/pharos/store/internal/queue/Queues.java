@@ -49,6 +49,8 @@ public final class Queues {
     /** Queues of the manifest or the disk that nobody has opened yet. */
     private final Map<QueueKey, Extent> unopened = new ConcurrentHashMap<>();
 
+    private final Map<String, Integer> idLimitsAtStart = new ConcurrentHashMap<>();
+
     /** Where in the log topics began anew: what lies before it belongs to deleted ones of their names. */
     private final Map<String, Long> begun = new ConcurrentHashMap<>();
 
@@ -106,6 +108,7 @@ public final class Queues {
         eachOnDisk(onDisk::add);
         onDisk.forEach(name -> unopened.put(name, Extent.UNKNOWN));
         unopened.putAll(manifest.queues());
+        unopened.keySet().forEach(name -> idLimitsAtStart.merge(name.topic(), name.queueId() + 1, Math::max));
         begun.putAll(manifest.begun());
         return onDisk;
     }
@@ -128,6 +131,15 @@ public final class Queues {
     /** Whether there is a queue whose files nobody has looked into yet. */
     public boolean isUnopened(String topic, int queueId) {
         return inUse(topic, queueId) == null && unopened.containsKey(new QueueKey(topic, queueId));
+    }
+
+    /** Exceeds the id of every queue of a topic. */
+    public int idLimit(String topic) {
+        int limit = idLimitsAtStart.getOrDefault(topic, 0);
+        for (int id : topics.getOrDefault(topic, Map.of()).keySet()) {
+            limit = Math.max(limit, id + 1);
+        }
+        return limit;
     }
 
     /** A queue that was opened; null for any other. */

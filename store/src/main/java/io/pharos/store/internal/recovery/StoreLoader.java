@@ -191,12 +191,14 @@ public final class StoreLoader {
             onDisk.forEach(name -> lost.put(name, Queues.Extent.UNKNOWN));
             lost.putAll(extents);
         }
-        if (lost.isEmpty()) {
-            return lost;
+        // A log that was just restored or copied has only empty queues, which need no files.
+        if (lost.entrySet().stream()
+                .anyMatch(queue ->
+                        onDisk.contains(queue.getKey()) || !queue.getValue().isEmpty())) {
+            report.add(lost.size()
+                    + " consume queues had lost their files and are rebuilt from the commit log, the first is "
+                    + lost.keySet().iterator().next());
         }
-        report.add(
-                lost.size() + " consume queues had lost their files and are rebuilt from the commit log, the first is "
-                        + lost.keySet().iterator().next());
         for (QueueKey name : lost.keySet()) {
             queues.forget(name);
         }

@@ -84,6 +84,9 @@ public interface ReplicaLog extends RepairableLog {
     /** Durably removes the records from a record boundary on, with their queue and index entries. Their appends fail. */
     void truncate(long offset) throws IOException;
 
+    /** This replica is about to append as a master. Each queue's present end counts as its end at startup from now on. */
+    void beginTerm();
+
     /** Refuses new messages for a reason, or accepts them again if it is null. Earlier appends still complete. */
     void fence(@Nullable String reason);
 

@@ -11,8 +11,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +32,10 @@ public final class Catalog {
     private static final int HEAP_PER_PACK = 120;
     private static final int HEAP_PER_QUEUE = 110;
     private static final int HEAP_PER_TOPIC = 130;
+    private static final int HEAP_PER_GAP = 16;
+    private static final int MAX_GAPS_PER_QUEUE = 1_024;
+    /** All queues share this many, but each may have two. */
+    private static final int MAX_GAPS = 500_000;
 
     private final Map<QueueKey, Extent> queues = new ConcurrentHashMap<>();
     private final Map<String, Long> topicBytes = new ConcurrentHashMap<>();
@@ -41,6 +47,7 @@ public final class Catalog {
     private volatile @Nullable Identity identity;
     private volatile long uploadedTo;
     private volatile long storedBytes;
+    private volatile long gaps;
     private volatile List<Pack> packs = List.of();
     private volatile List<String> intended = List.of();
     private volatile List<Backup> backups = List.of();
@@ -68,7 +75,13 @@ public final class Catalog {
      * @param since the log offset of its first upload. Earlier packs have messages of a deleted topic of the same name
      * @param until the end of the last window that has it
      */
-    record Extent(long first, long since, long until) {}
+    record Extent(long first, long since, long until, Gaps gaps) {
+        /** The packs that may have its unexpired messages. */
+        List<Pack> packsOf(List<Pack> all) {
+            int from = RunSearch.firstEndingAfter(all, since);
+            return gaps.filter(all.subList(from, Math.max(from, RunSearch.firstEndingAfter(all, until))));
+        }
+    }
 
     /** An object with the broker's state at a log offset and a time. */
     public record Backup(String key, long offset, long millis) {
@@ -140,6 +153,26 @@ public final class Catalog {
         return queues.get(queue);
     }
 
+    /** The packs that may have unexpired messages of a topic, in the order of their windows. */
+    List<Pack> packsOf(String topic) {
+        List<Pack> all = packs;
+        Set<Long> windows = new HashSet<>();
+        for (Map.Entry<QueueKey, Extent> queue : queues.entrySet()) {
+            if (queue.getKey().topic().equals(topic)) {
+                queue.getValue().packsOf(all).forEach(pack -> windows.add(pack.from()));
+            }
+        }
+        return all.stream()
+                .filter(pack -> pack.mayHold(topic) && windows.contains(pack.from()))
+                .toList();
+    }
+
+    /** The end of the last window that has a queue; 0 for none. */
+    public long uploadedTo(QueueKey queue) {
+        Extent extent = queues.get(queue);
+        return extent == null ? 0 : extent.until;
+    }
+
     /** The log offset before which records belong to a deleted topic of this name; 0 for none. */
     public long deletedAt(String topic) {
         return deletions.isEmpty() ? 0 : deletions.getOrDefault(topic, 0L);
@@ -155,6 +188,7 @@ public final class Catalog {
     public long heapBytes() {
         return (long) (packs.size() + tombstones.size()) * HEAP_PER_PACK
                 + (long) queues.size() * HEAP_PER_QUEUE
+                + gaps * HEAP_PER_GAP
                 + (long) (topicBytes.size() + deletions.size()) * HEAP_PER_TOPIC;
     }
 
@@ -185,12 +219,17 @@ public final class Catalog {
         }
         packs = Stream.concat(packs.stream(), commit.packs().stream()).toList();
         storedBytes += commit.packs().stream().mapToLong(Pack::size).sum();
+        int maxGaps = Math.max(2, Math.min(MAX_GAPS_PER_QUEUE, MAX_GAPS / Math.max(1, queues.size())));
         for (QueueSpan span : commit.spans()) {
             if (span.logOffset() >= deletedAt(span.queue().topic())) {
                 queues.merge(
                         span.queue(),
-                        new Extent(span.first(), span.logOffset(), commit.to()),
-                        (known, added) -> new Extent(known.first, known.since, added.until));
+                        new Extent(span.first(), span.logOffset(), commit.to(), Gaps.NONE),
+                        (known, added) -> new Extent(
+                                known.first,
+                                known.since,
+                                added.until,
+                                known.gaps.plus(known.until, commit.previous(), maxGaps)));
                 topicBytes.merge(span.queue().topic(), span.bytes(), Long::sum);
             }
         }
@@ -198,6 +237,11 @@ public final class Catalog {
         uploadedTo = commit.to();
         long start = packs.isEmpty() ? commit.to() : packs.get(0).from();
         deletions.values().removeIf(deletedAt -> deletedAt <= start);
+        countGaps();
+    }
+
+    private void countGaps() {
+        gaps = queues.values().stream().mapToLong(extent -> extent.gaps.size()).sum();
     }
 
     private void commit(Backup backup, long offset) {
@@ -222,7 +266,11 @@ public final class Catalog {
             if (isVisible(span.queue(), pack)) {
                 queues.computeIfPresent(
                         span.queue(),
-                        (queue, known) -> new Extent(Math.max(known.first, span.end()), known.since, known.until));
+                        (queue, known) -> new Extent(
+                                Math.max(known.first, span.end()),
+                                known.since,
+                                known.until,
+                                known.gaps.before(pack.to())));
                 topicBytes.merge(span.queue().topic(), -span.bytes(), Long::sum);
             }
         }
@@ -236,6 +284,7 @@ public final class Catalog {
         Stream.of(queues, topicBytes, deletions, tombstones).forEach(Map::clear);
         uploadedTo = 0;
         storedBytes = 0;
+        gaps = 0;
         packs = List.of();
         intended = List.of();
         backups = List.of();
@@ -309,6 +358,16 @@ public final class Catalog {
             to.writeLong(queue.getValue().since);
             to.writeLong(queue.getValue().until);
         });
+        // Earlier builds stop reading here.
+        Wire.writeList(
+                queues.entrySet().stream()
+                        .filter(queue -> queue.getValue().gaps.size() > 0)
+                        .toList(),
+                out,
+                (queue, to) -> {
+                    PackIndex.writeQueue(queue.getKey(), to);
+                    queue.getValue().gaps.write(to);
+                });
         out.flush();
     }
 
@@ -340,9 +399,21 @@ public final class Catalog {
         readMap(in, catalog.deletions, DataInputStream::readLong);
         readMap(in, catalog.tombstones, tombstone -> new Tombstone(tombstone.readLong(), tombstone.readLong()));
         for (int left = in.readInt(); left > 0; left--) {
-            catalog.queues.put(PackIndex.readQueue(in), new Extent(in.readLong(), in.readLong(), in.readLong()));
+            catalog.queues.put(
+                    PackIndex.readQueue(in), new Extent(in.readLong(), in.readLong(), in.readLong(), Gaps.NONE));
         }
+        catalog.readGaps(in);
         return catalog;
+    }
+
+    private void readGaps(DataInputStream in) throws IOException {
+        byte[] count = in.readNBytes(Integer.BYTES);
+        for (int left = count.length == 0 ? 0 : ByteBuffer.wrap(count).getInt(); left > 0; left--) {
+            QueueKey queue = PackIndex.readQueue(in);
+            Gaps read = Gaps.read(in);
+            queues.computeIfPresent(queue, (same, known) -> new Extent(known.first, known.since, known.until, read));
+        }
+        countGaps();
     }
 
     private static <V> void readMap(DataInputStream in, Map<String, V> map, Wire.Reader<V> values) throws IOException {

@@ -30,6 +30,22 @@ public sealed interface CatalogChange {
     /** Empties the catalog. Its objects stay. */
     record Detach() implements CatalogChange {}
 
+    /** A newer build has written the change. */
+    final class UnknownKindException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final int kind;
+
+        UnknownKindException(int kind) {
+            super("unknown change of the tier's catalog: " + kind);
+            this.kind = kind;
+        }
+
+        public int kind() {
+            return kind;
+        }
+    }
+
     /** The change as its kind, one byte, and its fields. */
     default byte[] encode() {
         return Wire.encode(this, CatalogChange::write);
@@ -81,7 +97,7 @@ public sealed interface CatalogChange {
             case 5 -> new Expire(Pack.read(in), Wire.readList(in, QueueSpan::read));
             case 6 -> new Done(Wire.readList(in, key -> key.readUTF()));
             case 7 -> new Detach();
-            default -> throw new IOException("unknown change of the tier's catalog: " + kind);
+            default -> throw new UnknownKindException(kind);
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.pharos.store.internal.tier;
 
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.store.internal.object.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Downloads blocks on threads of its own, once for all readers that want them. A reader waits only briefly, so that a slow
- * bucket does not take the threads that read the local disk. The download continues, and the reader's retry finds it.
+ * Downloads blocks on threads of its own, once for all readers that want them. A reader waits only briefly, and only if
+ * its thread's {@link RemoteWaits.Policy} allows it. The download continues, and the reader's retry finds it.
  */
 final class Downloads implements AutoCloseable {
     private static final int THREADS = 8;
@@ -57,7 +58,35 @@ final class Downloads implements AutoCloseable {
 
     /** The unchecked bytes of the first of some adjacent blocks. If it must be downloaded, the others come with it. */
     byte[] get(Pack pack, List<Block> blocks) throws IOException {
+        RemoteWaits.Policy policy = RemoteWaits.current();
+        CompletableFuture<byte[]> known = ranges.get(new Place(pack, blocks.get(0)));
+        boolean hasFailed = known != null && known.isCompletedExceptionally();
+        if ((known == null || hasFailed) && !policy.tryRequest()) {
+            throw pending(pack);
+        }
         CompletableFuture<byte[]> download = start(pack, blocks);
+        if (download.isDone()) {
+            return await(pack, download);
+        }
+        if (!policy.tryBegin()) {
+            if (known != null && hasFailed) {
+                // A reader that never waits learns of a failure at its next attempt.
+                return await(pack, known);
+            }
+            throw pending(pack);
+        }
+        try {
+            return await(pack, download);
+        } finally {
+            policy.end();
+        }
+    }
+
+    private IOException pending(Pack pack) {
+        return new RemoteWaits.PendingException(objects.url() + " has not returned " + pack.key() + " yet; try again");
+    }
+
+    private byte[] await(Pack pack, CompletableFuture<byte[]> download) throws IOException {
         try {
             return download.get(overdue.isDone() ? waitMillis : WAIT_WHILE_SLOW_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failure) {

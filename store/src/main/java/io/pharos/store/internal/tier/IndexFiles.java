@@ -28,6 +28,10 @@ final class IndexFiles {
         return directory.resolve(pack.key().substring(PackName.PREFIX.length()));
     }
 
+    boolean has(Pack pack) {
+        return Files.exists(fileOf(pack));
+    }
+
     /** The stored bytes of a block of the index; null if there is no valid copy. */
     byte @Nullable [] read(Pack pack, Block block) {
         try (RandomAccessFile file = new RandomAccessFile(fileOf(pack).toFile(), "r")) {

@@ -24,6 +24,9 @@ public interface LocalTier {
     /** The offset of a queue's first local message; 0 if there is no such queue. */
     long localMin(QueueKey queue) throws IOException;
 
+    /** Creates a queue whose files and local messages are gone, so that its next message gets an offset. No append may run. */
+    void resumeQueue(QueueKey queue, long offset) throws IOException;
+
     /** Each queue's next offset at an offset of the log, by topic and queue id. Reads every queue. */
     Map<String, Map<Integer, Long>> queueEndsAt(long logOffset) throws IOException;
 }

@@ -1,5 +1,6 @@
 package io.pharos.store.internal.tier;
 
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.queue.QueueKey;
@@ -114,6 +115,15 @@ public final class PackReader implements AutoCloseable {
             blocks.put(place, records, content.length + (long) records.size() * RECORD_VIEW_BYTES);
         }
         return records;
+    }
+
+    /** Starts the download of a pack's index, unless there is a copy. */
+    void prefetchIndex(Pack pack) {
+        if (roots.get(new Downloads.Place(pack, pack.root())) == null
+                && !indexFiles.has(pack)
+                && RemoteWaits.current().tryRequest()) {
+            var unused = downloads.start(pack, List.of(new Block(pack.indexAt(), pack.indexBytes(), 0)));
+        }
     }
 
     /** Starts the download that {@link #records} would need. */

@@ -1,5 +1,6 @@
 package io.pharos.store.internal.tier;
 
+import io.pharos.store.internal.queue.Cutoff;
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.util.List;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A search reads the index of each pack at most once.
  */
 final class RunSearch {
+    private static final int PREFETCHED_INDEXES = 8;
+
     private final PackReader reader;
     private final QueueKey queue;
     private final List<Pack> packs;
@@ -27,19 +30,34 @@ final class RunSearch {
     }
 
     RunSearch(PackReader reader, List<Pack> all, QueueKey queue, Catalog.Extent extent) {
+        this(reader, queue, extent.packsOf(all));
+    }
+
+    private RunSearch(PackReader reader, QueueKey queue, List<Pack> packs) {
         this.reader = reader;
         this.queue = queue;
-        int from = firstEndingAfter(all, extent.since());
-        packs = all.subList(from, Math.max(from, firstEndingAfter(all, extent.until())));
+        this.packs = packs;
+    }
+
+    /** A search that ends where the packs become too young for an expired record. */
+    RunSearch before(Cutoff cutoff) {
+        return new RunSearch(
+                reader,
+                queue,
+                packs.subList(0, firstOf(packs, pack -> !cutoff.covers(pack.from() + 1, pack.firstMillis()))));
     }
 
     /** The index of the first pack whose window ends after a log offset. */
     static int firstEndingAfter(List<Pack> packs, long logOffset) {
+        return firstOf(packs, pack -> pack.to() > logOffset);
+    }
+
+    private static int firstOf(List<Pack> packs, Predicate<Pack> reached) {
         int low = 0;
         int high = packs.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (packs.get(middle).to() > logOffset) {
+            if (reached.test(packs.get(middle))) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -52,7 +70,7 @@ final class RunSearch {
     @Nullable
     Hit scanFrom(long logOffset, long offset) throws IOException {
         for (int i = firstEndingAfter(packs, logOffset); i < packs.size(); i++) {
-            Hit hit = first(i, reader.runs(packs.get(i), queue), run -> run.end() > offset);
+            Hit hit = first(i, runsOf(i), run -> run.end() > offset);
             if (hit != null) {
                 return hit;
             }
@@ -81,7 +99,7 @@ final class RunSearch {
             int probe = middle - 1;
             List<Run> runs = List.of();
             while (runs.isEmpty() && ++probe < high) {
-                runs = candidate.test(packs.get(probe)) ? reader.runs(packs.get(probe), queue) : List.of();
+                runs = candidate.test(packs.get(probe)) ? runsOf(probe) : List.of();
             }
             Hit hit = first(probe, runs, reached);
             if (hit == null && !runs.isEmpty()) {
@@ -92,6 +110,30 @@ final class RunSearch {
             }
         }
         return best;
+    }
+
+    /** After a pack without the queue, the following ones are needed too. */
+    private List<Run> runsOf(int index) throws IOException {
+        List<Run> runs = reader.runs(packs.get(index), queue);
+        if (runs.isEmpty() && packs.get(index).mayHold(queue.topic())) {
+            for (Pack next : packs.subList(index + 1, Math.min(packs.size(), index + 1 + PREFETCHED_INDEXES))) {
+                if (next.mayHold(queue.topic())) {
+                    reader.prefetchIndex(next);
+                }
+            }
+        }
+        return runs;
+    }
+
+    /** The offset after the queue's last message; 0 if no pack has it. */
+    long end() throws IOException {
+        for (int i = packs.size() - 1; i >= 0; i--) {
+            List<Run> runs = reader.runs(packs.get(i), queue);
+            if (!runs.isEmpty()) {
+                return runs.get(runs.size() - 1).end();
+            }
+        }
+        return 0;
     }
 
     private @Nullable Hit first(int index, List<Run> runs, Predicate<Run> reached) {

@@ -1,10 +1,15 @@
 package io.pharos.store.internal.tier;
 
+import io.pharos.base.Clock;
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.store.internal.queue.Cutoff;
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,17 +27,24 @@ public final class TierReader implements AutoCloseable {
     /** A key query searches the newest packs of its topic and time range, up to this many. */
     public static final int MAX_KEY_PACKS = 1_024;
 
+    /** Once it has searched this many, it also ends after a time, so that its response arrives before the client's timeout. */
+    private static final int MIN_KEY_PACKS = 16;
+
+    private static final Duration KEY_SEARCH_TIME = Duration.ofSeconds(2);
     private static final int MAX_CURSORS = 8_192;
     private static final int PREFETCHED_PACKS = 2;
     private static final int PREFETCH_THREADS = 4;
 
     private final Supplier<Catalog> catalog;
+    private final Clock clock;
     private final @Nullable PackReader packs;
     private final ThreadPoolExecutor prefetching = Downloads.pool("tier-prefetch", PREFETCH_THREADS, 64);
     private final LongAdder failures = new LongAdder();
 
     /** For a queue and the offset at which a read has ended, the start of the window in which it ended. */
     private final WeightedCache<Cursor, Long> cursors = new WeightedCache<>(MAX_CURSORS);
+
+    private volatile boolean catalogLags;
 
     private record Cursor(QueueKey queue, long offset) {}
 
@@ -41,13 +53,19 @@ public final class TierReader implements AutoCloseable {
     }
 
     /** Creates a reader; without {@code packs}, every read of a tiered message fails. */
-    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs) {
+    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs, Clock clock) {
+        this.clock = clock;
         this.catalog = catalog;
         this.packs = packs;
     }
 
     public boolean isInUse() {
         return catalog.get().identity() != null;
+    }
+
+    /** The latest store time in the tier; 0 if it is empty. */
+    public long lastMillis() {
+        return catalog.get().packs().stream().mapToLong(Pack::lastMillis).max().orElse(0);
     }
 
     /** Reads that have failed since the start. */
@@ -67,10 +85,24 @@ public final class TierReader implements AutoCloseable {
      */
     public void requireCovers(long logStart) throws IOException {
         long uploadedTo = catalog.get().uploadedTo();
-        if (uploadedTo > 0 && uploadedTo < logStart) {
+        if ((uploadedTo > 0 || catalogLags) && uploadedTo < logStart) {
             throw new IOException("this replica's catalog of the second tier ends at offset " + uploadedTo
                     + ", before its commit log starts at " + logStart + "; retry, or read from the master");
         }
+    }
+
+    /** Says whether this replica may have deleted segments whose uploads its catalog does not list yet. */
+    public void setCatalogLags(boolean lags) {
+        catalogLags = lags;
+    }
+
+    /** The offset after a queue's last uploaded message, expired or not; 0 if the tier never had the queue. */
+    public long endOffset(QueueKey queue) throws IOException {
+        Catalog now = catalog.get();
+        Catalog.Extent extent = now.extent(queue);
+        return extent == null
+                ? 0
+                : Math.max(extent.first(), counted(reader -> new RunSearch(reader, now.packs(), queue, extent).end()));
     }
 
     /** See {@link Catalog#deletedAt}. */
@@ -195,6 +227,33 @@ public final class TierReader implements AutoCloseable {
         });
     }
 
+    /** The offset after the expired messages that follow {@code min}. Reads only from packs that have such old messages. */
+    public long firstUnexpired(QueueKey queue, long min, Cutoff cutoff) throws IOException {
+        Catalog now = catalog.get();
+        Catalog.Extent extent = now.extent(queue);
+        if (extent == null) {
+            return min;
+        }
+        return counted(reader -> {
+            RunSearch search = new RunSearch(reader, now.packs(), queue, extent).before(cutoff);
+            long offset = min;
+            for (RunSearch.Hit hit = search.byOffset(offset);
+                    hit != null;
+                    hit = search.scanFrom(hit.pack().from(), offset)) {
+                if (!cutoff.covers(hit.pack().to(), hit.run().lastMillis())) {
+                    for (MessageRecord record : recordsOf(reader, queue, hit, 0)) {
+                        if (record.queueOffset() >= offset
+                                && !cutoff.covers(record.physicalOffset() + 1, record.storeMillis())) {
+                            return record.queueOffset();
+                        }
+                    }
+                }
+                offset = hit.run().end();
+            }
+            return offset;
+        });
+    }
+
     /** The record at a log offset; null if there is none, or it has expired. It is shared, and must not be changed. */
     public @Nullable MessageRecord recordAt(long logOffset) throws IOException {
         Catalog now = catalog.get();
@@ -234,23 +293,28 @@ public final class TierReader implements AutoCloseable {
      *
      * @param before only records before this log offset
      * @param wantsMore receives a record, which it must copy to keep
+     * @return the latest store time in the packs that the search's limits have left out; -1 if there are none
      */
-    public void findByKey(
+    public long findByKey(
             String topic, int hash, long fromMillis, long toMillis, long before, Predicate<MessageRecord> wantsMore)
             throws IOException {
         Catalog now = catalog.get();
-        List<Pack> all = now.packs();
-        List<Pack> searched = new ArrayList<>();
-        for (int i = all.size() - 1; i >= 0 && searched.size() < MAX_KEY_PACKS; i--) {
-            Pack pack = all.get(i);
-            if (pack.from() < before
-                    && pack.mayHold(topic)
-                    && pack.lastMillis() >= fromMillis
-                    && pack.firstMillis() <= toMillis) {
-                searched.add(pack);
-            }
-        }
+        long began = clock.monotonicNanos();
+        List<Pack> searched = now.packsOf(topic).stream()
+                .filter(pack ->
+                        pack.from() < before && pack.lastMillis() >= fromMillis && pack.firstMillis() <= toMillis)
+                .sorted(Comparator.comparingLong(Pack::from).reversed())
+                .toList();
+
         for (int i = 0; i < searched.size(); i++) {
+            if (i == MAX_KEY_PACKS
+                    || (i >= MIN_KEY_PACKS && clock.monotonicNanos() - began > KEY_SEARCH_TIME.toNanos())) {
+                return searched.stream()
+                        .skip(i)
+                        .mapToLong(Pack::lastMillis)
+                        .max()
+                        .orElseThrow();
+            }
             Pack pack = searched.get(i);
             Pack later = searched.get(Math.min(searched.size() - 1, i + 2 * PREFETCH_THREADS));
             boolean continues = counted(reader -> {
@@ -268,9 +332,10 @@ public final class TierReader implements AutoCloseable {
                 return true;
             });
             if (!continues) {
-                return;
+                break;
             }
         }
+        return -1;
     }
 
     private <T> T counted(Reading<T> reading) throws IOException {
@@ -281,7 +346,7 @@ public final class TierReader implements AutoCloseable {
             }
             return reading.from(packs);
         } catch (IOException failure) {
-            failures.increment();
+            failures.add(RemoteWaits.isPending(failure) ? 0 : 1);
             throw failure;
         }
     }

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Minio;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class MinioObjectStoreTest extends ObjectStoreContract {
     private static final String BUCKET = "s3://" + Minio.BUCKET;
     private static Minio minio;
@@ -52,6 +55,17 @@ class MinioObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    void aFileAboveTheLimitOfOneRequestIsStoredWhole() throws IOException {
+        byte[] content = new byte[11 << 20];
+        new Random(1).nextBytes(content);
+        S3Settings settings = S3Settings.of(minio.endpoint(), Minio.ACCESS_KEY, Minio.SECRET_KEY);
+        try (ObjectStore small = S3ObjectStore.open(Minio.BUCKET, "parts", settings, 5 << 20)) {
+            small.put("large", Files.write(directory.resolve("large"), content));
+            assertThat(small.get("large")).isEqualTo(content);
+        }
+    }
+
+    @Test
     void aChangedCredentialsFileAppliesToTheNextRequest() throws IOException {
         String content = "[default]\naws_access_key_id = " + Minio.ACCESS_KEY + "\naws_secret_access_key = ";
         Path file = Files.writeString(directory.resolve("credentials"), content + "outdated");
@@ -71,7 +85,6 @@ class MinioObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void aListingSpansPages() throws IOException {
         for (int i = 0; i < 1_010; i++) {
             store.put("many/" + i, new byte[1]);

@@ -10,12 +10,16 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The S3 backend against a local server that misbehaves. */
 class S3FaultsTest {
@@ -56,6 +60,35 @@ class S3FaultsTest {
                 .hasMessageContaining("synchronize them with NTP")
                 .hasMessageNotContaining("the-access-key")
                 .hasNoCause();
+    }
+
+    @Test
+    void aRefusalThatIsNotAboutCredentialsNamesItsCause() {
+        Map.of("PathStyleDomainForbidden", "tieredS3VirtualHosted=true", "InvalidObjectState", "is archived")
+                .forEach((code, cause) -> {
+                    handler = exchange -> respond(exchange, 403, "<Error><Code>" + code + "</Code></Error>");
+                    assertThatThrownBy(() -> store.get("key")).hasMessageContaining(cause);
+                });
+    }
+
+    @Test
+    void aLargeFileIsUploadedInPartsAndAFailedUploadIsAborted(@TempDir Path directory) throws IOException {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        handler = exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            requests.add((exchange.getRequestMethod() + " " + body).strip());
+            respond(
+                    exchange,
+                    body.equals("89") ? 400 : 200,
+                    "<InitiateMultipartUploadResult><UploadId>id</UploadId></InitiateMultipartUploadResult>");
+        };
+        Path file = Files.writeString(directory.resolve("file"), "0123456789");
+        S3Settings settings =
+                S3Settings.of("http://127.0.0.1:" + server.getAddress().getPort(), "access", "secret");
+        try (ObjectStore small = S3ObjectStore.open("bucket", "", settings, 4)) {
+            assertThatThrownBy(() -> small.put("key", file)).hasMessageContaining("HTTP 400");
+        }
+        assertThat(requests).containsExactly("POST", "PUT 0123", "PUT 4567", "PUT 89", "DELETE");
     }
 
     @Test

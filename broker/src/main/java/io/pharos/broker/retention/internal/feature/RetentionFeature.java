@@ -1,6 +1,8 @@
 package io.pharos.broker.retention.internal.feature;
 
 import io.pharos.base.EventLoop;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
@@ -15,10 +17,13 @@ import io.pharos.broker.retention.internal.RetentionTable;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.store.internal.queue.QueueKey;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +33,9 @@ import org.slf4j.LoggerFactory;
 public final class RetentionFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionFeature.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
+    /** A consumer has this long to pop a message again before its segment or pack may be deleted. */
+    private static final Duration LEASE_GRACE = Duration.ofHours(1);
+
     private static final int MAX_LOGGED_TOPICS = 20;
 
     private final StorageFeature storage;
@@ -37,6 +45,7 @@ public final class RetentionFeature implements Feature {
     private final RetentionPolicy policy;
     private final Expirer expirer;
     private volatile Expirer.Leases leases = cutoffs -> Map.of();
+    private volatile BooleanSupplier isClockConfirmed = () -> true;
     private volatile @Nullable EventLoop thread;
 
     public RetentionFeature(FeatureContext context, StorageFeature storage, Topics topics) {
@@ -50,6 +59,8 @@ public final class RetentionFeature implements Feature {
                 TierKeys.isConfigured(context.config().get()));
         // The state log pins the whole commit log until it is restored, so nothing was deleted before this.
         storage.store().expireBy(policy);
+        holdClockJumps(context.config().get());
+        storage.store().expiry().keepWaiting(this::leased);
         expirer = new Expirer(
                 topics,
                 table,
@@ -57,7 +68,26 @@ public final class RetentionFeature implements Feature {
                 storage.state(),
                 memory,
                 cutoffs -> leases.lowestVisibleAfter(cutoffs),
+                () -> isClockConfirmed.getAsBoolean(),
                 context.clock());
+    }
+
+    private void holdClockJumps(BrokerConfig config) {
+        storage.store().expiry().holdClockJumps(Duration.ofSeconds(config.get(BrokerKeys.CLOCK_JUMP_HOLD_SECONDS)));
+    }
+
+    private Map<QueueKey, Long> leased() {
+        Long since = storage.store().expiry().cutoff(LEASE_GRACE.toMillis()).millis();
+        Map<QueueKey, Long> first = new HashMap<>();
+        leases.lowestVisibleAfter(
+                        topics.all().keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> since)))
+                .forEach((queue, offset) -> first.put(new QueueKey(queue.topic(), queue.queueId()), offset));
+        return first;
+    }
+
+    /** Expires nothing while another clock contradicts the broker's, or cannot be read. The check must not block. */
+    public void confirmClockBy(BooleanSupplier check) {
+        isClockConfirmed = check;
     }
 
     /** Keeps the messages that pop still retries. */
@@ -68,6 +98,7 @@ public final class RetentionFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(table);
+        broker.onConfigure(this::holdClockJumps);
         broker.masterService(expirer);
         topics.checkChangesBy(new RetentionChanges(table, storage.state().changesOf(table), memory));
         broker.onStart(this::start);

@@ -10,6 +10,7 @@ import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.memory.internal.MemoryBudget;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.Tier;
 import io.pharos.broker.tier.internal.TierSettings;
@@ -20,7 +21,6 @@ import io.pharos.store.internal.object.ObjectStores;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The second storage tier. A broker without one gets no thread, and loads no client and no compression library. */
@@ -37,25 +37,22 @@ public final class TierFeature implements Feature {
 
     private final boolean configured;
     private final boolean hasWork;
+    private final long localBytes;
     private final Tier tier;
     private volatile @Nullable EventLoop thread;
 
-    /**
-     * Creates the feature.
-     *
-     * @param retentionMillis a topic's retention; {@link Long#MAX_VALUE} for no limit
-     */
-    public TierFeature(FeatureContext context, StorageFeature storage, ToLongFunction<String> retentionMillis)
-            throws IOException {
+    public TierFeature(FeatureContext context, StorageFeature storage, RetentionFeature retention) throws IOException {
+
         BrokerConfig config = context.config().get();
         String url = config.get(TierKeys.URL);
         configured = TierKeys.isConfigured(config);
         hasWork = !url.isEmpty();
+        localBytes = config.get(TierKeys.LOCAL_BYTES);
         TierSettings settings = new TierSettings(
                 config.get(BrokerKeys.BROKER_CLUSTER_NAME),
                 config.get(BrokerKeys.BROKER_NAME),
                 Duration.ofSeconds(config.get(TierKeys.WINDOW_SECONDS)),
-                config.get(TierKeys.LOCAL_BYTES),
+                localBytes,
                 config.get(TierKeys.BACKUP),
                 url.equals(TierKeys.OFF),
                 context.memory().heapBytes() / CACHE_SHARE,
@@ -66,15 +63,17 @@ public final class TierFeature implements Feature {
                 storage.store(),
                 storage.state(),
                 objects,
-                retentionMillis,
+                retention::retentionMillis,
                 context.memory().open("tier", MemoryBudget.Kind.STORED, 1),
                 context.clock());
+        retention.confirmClockBy(tier::isClockConfirmed);
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.state(tier.state());
         broker.masterService(tier);
+        broker.onRecover(tier::resumeLostQueues);
         broker.onStart(() -> {
             if (hasWork) {
                 EventLoop loop = new EventLoop("tier");
@@ -101,6 +100,11 @@ public final class TierFeature implements Feature {
     /** Whether {@code tieredStoreUrl} names an object store. */
     public boolean isConfigured() {
         return configured;
+    }
+
+    /** The setting {@code tieredLocalBytes}. */
+    public long localBytes() {
+        return localBytes;
     }
 
     /** See {@link Tier#status}. */
