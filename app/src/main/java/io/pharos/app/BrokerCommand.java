@@ -58,19 +58,22 @@ final class BrokerCommand implements Callable<Integer> {
         CommandLine line = VersionCommand.lineOf(spec);
         Map<String, String> flags = options.settings("storePathRootDir", line);
         if (nameServers != null) {
+            if (nameServers.isBlank()) {
+                throw new CommandLine.ParameterException(
+                        line,
+                        "-n is empty, so clients could not find this broker; give HOST:PORT of each name server, or leave -n out");
+            }
             flags.put("namesrvAddr", nameServers);
         }
         List<String> warnings = options.warnings(line);
-        proxy.settings(options.enableProxy(), System.getenv(), warnings, line).forEach(flags::putIfAbsent);
+        ProxyFile proxyFile = proxy.read(options.enableProxy(), System.getenv(), warnings, line);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
-        BrokerConfig config = run.configure(SERVER, () -> {
-            BrokerConfig given = read(options.configFile(), flags, warnings);
-            if (!options.enableProxy() || given.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
-                return given;
-            }
-            flags.put(BrokerKeys.GRPC_SERVER_PORT.name(), Integer.toString(StandaloneGrpc.DEFAULT_PORT));
-            return read(options.configFile(), flags, warnings);
-        });
+        BrokerConfig config = run.configure(
+                SERVER,
+                () -> options.enableProxy()
+                        ? readWithProxy(proxyFile, flags, warnings)
+                        : read(options.configFile(), flags, warnings));
+
         if (config == null) {
             return ServerRun.FAILED;
         }
@@ -82,8 +85,25 @@ final class BrokerCommand implements Callable<Integer> {
         if (broker == null) {
             return ServerRun.FAILED;
         }
+        run.stopOnSignal(() -> stop(broker, line));
         line.getOut().println(booted(broker));
-        return run.serve(() -> stop(broker, line));
+        return run.awaitExit();
+    }
+
+    private BrokerConfig readWithProxy(@Nullable ProxyFile proxyFile, Map<String, String> flags, List<String> warnings)
+            throws InvalidConfig {
+        Path file = options.configFile();
+        if (file == null) {
+            file = ProxyOptions.brokerFile(proxyFile, System.getenv());
+        }
+        BrokerConfig own = read(file, flags, warnings);
+        if (proxyFile != null) {
+            proxyFile.settings(own, warnings).forEach(flags::putIfAbsent);
+        }
+        if (!own.isSet(BrokerKeys.GRPC_SERVER_PORT)) {
+            flags.putIfAbsent(BrokerKeys.GRPC_SERVER_PORT.name(), Integer.toString(StandaloneGrpc.DEFAULT_PORT));
+        }
+        return read(file, flags, warnings);
     }
 
     /** Scripts wait for the beginning of this line of the original. */

@@ -72,11 +72,12 @@ final class NameServerCommand implements Callable<Integer> {
         if (server == null) {
             return ServerRun.FAILED;
         }
-        line.getOut().println(booted(server));
-        return run.serve(() -> {
+        run.stopOnSignal(() -> {
             server.close();
             return 0;
         });
+        line.getOut().println(booted(server));
+        return run.awaitExit();
     }
 
     /** Scripts wait for this very line of the original. */

@@ -1,13 +1,9 @@
 package io.pharos.app;
 
 import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.json.Json;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,64 +16,65 @@ final class ProxyOptions {
     @Option(
             names = {"-pc", "--proxyConfigPath"},
             paramLabel = "FILE",
-            description = "With --enable-proxy, which serves gRPC: Apache RocketMQ's rmq-proxy.json, for its port.")
+            description = "With --enable-proxy, which serves gRPC: Apache RocketMQ's rmq-proxy.json.")
     private @Nullable Path file;
 
     /**
-     * The broker settings in the proxy's file. As in Apache RocketMQ, the default file is in its home directory.
+     * Reads the proxy's file. As in Apache RocketMQ, the default file is in its home directory.
      *
      * @param enabled whether {@code --enable-proxy} was given
-     * @param warnings receives a line about keys that have no effect
+     * @return null if there is no file, or it does not apply
      */
-    Map<String, String> settings(
-            boolean enabled, Map<String, String> environment, List<String> warnings, CommandLine line) {
-        if (!enabled) {
-            if (file != null) {
-                warnings.add("--proxyConfigPath has no effect without --enable-proxy");
-            }
-            return Map.of();
+    @Nullable
+    ProxyFile read(boolean enabled, Map<String, String> environment, List<String> warnings, CommandLine line) {
+        Path source = file == null && enabled ? defaultFile(environment) : file;
+        if (source == null) {
+            return null;
         }
-        Path source = file != null
-                ? file
-                : Stream.of("RMQ_PROXY_HOME", "ROCKETMQ_HOME")
-                        .flatMap(variable -> Stream.ofNullable(environment.get(variable)))
-                        .map(home -> Path.of(home, "conf", "rmq-proxy.json"))
-                        .filter(Files::exists)
-                        .findFirst()
-                        .orElse(null);
+        ProxyFile proxy;
         try {
-            return source == null ? Map.of() : read(source, warnings);
+            proxy = new ProxyFile(source, homes(environment).findFirst().orElse(Path.of("")));
         } catch (IOException | RequestFailed unusable) {
             throw new CommandLine.ParameterException(
                     line,
                     "cannot read the proxy configuration " + source + ": " + unusable + "; name a JSON file with -pc");
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandLine.ParameterException(
+                    line, "proxy configuration " + source + ": " + invalid.getMessage());
         }
+        if (enabled) {
+            return proxy;
+        }
+        if (proxy.checksAccess()) {
+            throw new CommandLine.ParameterException(
+                    line, source + " turns on access control, but applies only with --enable-proxy; add that option");
+        }
+        warnings.add("--proxyConfigPath has no effect without --enable-proxy");
+        return null;
     }
 
-    private static Map<String, String> read(Path source, List<String> warnings) throws IOException {
-        String what = "proxy configuration";
-        Map<String, String> settings = new HashMap<>();
-        List<String> ignored = new ArrayList<>();
-        Json.read(what, ByteBuffer.wrap(Files.readAllBytes(source)), json -> {
-            Json.object(what, json, (key, value) -> {
-                switch (key) {
-                    case "grpcServerPort" -> settings.put(key, String.valueOf(Json.text(value)));
-                    case "useEndpointPortFromRequest" -> {
-                        if (Json.flag(value)) {
-                            settings.put("grpcRouteMode", "PROXY");
-                        }
-                    }
-                    default -> {
-                        value.skipChildren();
-                        ignored.add(key);
-                    }
-                }
-            });
-            return settings;
-        });
-        if (!ignored.isEmpty()) {
-            warnings.add("keys " + ignored + " of " + source + " have no effect; gRPC uses the broker's own settings");
-        }
-        return settings;
+    /** The file that the proxy starts its broker with if there is no {@code -c}; null for none. */
+    static @Nullable Path brokerFile(@Nullable ProxyFile proxy, Map<String, String> environment) {
+        Path named = proxy == null ? null : proxy.brokerFile();
+        return named == null ? inHome("broker.conf", environment) : named;
+    }
+
+    private static @Nullable Path defaultFile(Map<String, String> environment) {
+        String property = ServerRun.properties().getOrDefault("com.rocketmq.proxy.configPath", "");
+        return property.isBlank() ? inHome("rmq-proxy.json", environment) : Path.of(property);
+    }
+
+    private static @Nullable Path inHome(String name, Map<String, String> environment) {
+        return homes(environment)
+                .map(home -> home.resolve("conf").resolve(name))
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Stream<Path> homes(Map<String, String> environment) {
+        return Stream.of("RMQ_PROXY_HOME", "ROCKETMQ_HOME")
+                .flatMap(variable -> Stream.ofNullable(environment.get(variable)))
+                .map(Path::of);
     }
 }

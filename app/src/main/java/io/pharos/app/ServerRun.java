@@ -86,22 +86,29 @@ final class ServerRun {
     }
 
     /**
-     * Waits until the process is told to stop.
+     * Stops the servers when the process is told to stop. Call it before reporting that they are ready, because a script may send the
+     * signal as soon as it has read that.
      *
-     * @param stop stops the servers then, and gives the code that the process ends with; 0 for that of the signal
+     * @param stop returns the process's exit code; 0 for that of the signal
      */
-    int serve(IntSupplier stop) throws InterruptedException {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            int code = stop.getAsInt();
-                            if (code != 0) {
-                                out.flush();
-                                err.flush();
-                                end.accept(code);
-                            }
-                        },
-                        "stop"));
+    void stopOnSignal(IntSupplier stop) throws InterruptedException {
+        Runnable hook = () -> {
+            int code = stop.getAsInt();
+            if (code != 0) {
+                out.flush();
+                err.flush();
+                end.accept(code);
+            }
+        };
+        try {
+            Runtime.getRuntime().addShutdownHook(new Thread(hook, "stop"));
+        } catch (IllegalStateException signalledDuringStartup) {
+            awaitExit();
+        }
+    }
+
+    /** Blocks until the process ends. */
+    int awaitExit() throws InterruptedException {
         new CountDownLatch(1).await();
         return 0;
     }

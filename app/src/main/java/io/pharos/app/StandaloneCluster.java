@@ -35,6 +35,11 @@ final class StandaloneCluster {
         if (masterPort == null) {
             return ServerRun.FAILED;
         }
+        run.stopOnSignal(() -> {
+            nodes.stop();
+            console.stop();
+            return 0;
+        });
         out.println();
         nodes.announce(masterPort);
         console.start(layout.nameServers(), servers, line).ifPresent(url -> out.println("console       " + url));
@@ -47,11 +52,7 @@ final class StandaloneCluster {
         out.println("  pharos cluster");
         out.println("  pharos consume Hello --count 1");
         out.println("Ctrl-C stops.");
-        return run.serve(() -> {
-            nodes.stop();
-            console.stop();
-            return 0;
-        });
+        return run.awaitExit();
     }
 
     /**
@@ -76,6 +77,7 @@ final class StandaloneCluster {
             nameServer.close();
             return ServerRun.FAILED;
         }
+        run.stopOnSignal(() -> stop(broker, nameServer));
         line.getOut().println(NodeProcesses.GRPC_LINE + StandaloneGrpc.open(broker, layout.defaultGrpcPort(node)));
         line.getOut().println(NameServerCommand.booted(nameServer));
         line.getOut().println(BrokerCommand.booted(broker));
@@ -90,7 +92,7 @@ final class StandaloneCluster {
             watcher.setDaemon(true);
             watcher.start();
         }
-        return run.serve(() -> stop(broker, nameServer));
+        return run.awaitExit();
     }
 
     private void awaitEndOfInput() {

@@ -120,15 +120,16 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return ServerRun.FAILED;
         }
-        line.getOut().println(NameServerCommand.booted(nameServer));
-        line.getOut().println(BrokerCommand.booted(broker));
-        greet(line.getOut(), address, nameServer, broker, folder, console.start(address, config, line));
-        return run.serve(() -> {
+        run.stopOnSignal(() -> {
             console.stop();
             int code = BrokerCommand.stop(broker, line);
             nameServer.close();
             return code;
         });
+        line.getOut().println(NameServerCommand.booted(nameServer));
+        line.getOut().println(BrokerCommand.booted(broker));
+        greet(line.getOut(), address, nameServer, broker, folder, console.start(address, config, line));
+        return run.awaitExit();
     }
 
     private void validateReplicas(CommandLine line) {

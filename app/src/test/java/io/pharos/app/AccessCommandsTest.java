@@ -3,6 +3,7 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,10 +14,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for users and rights, and the recipe of the manual. */
+@Tag(Tags.INTEGRATION)
 class AccessCommandsTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\n(.*?)```", Pattern.DOTALL);
     private static final String[] SECURED = {
@@ -169,6 +172,87 @@ class AccessCommandsTest {
                 .contains("unknown action [Write]; use Pub");
         assertThat(cluster.fails("acl grant nobody Pub Topic:orders" + as("admin")))
                 .contains("nobody is not found");
+    }
+
+    @Test
+    void entryIsNotReplacedOrIneffectiveWithoutNotice() throws Exception {
+        secure("a");
+        admin("user create shop");
+        admin("acl deny shop Pub Topic:audit");
+
+        assertThat(cluster.expect(2, "acl grant shop Sub Topic:audit" + as("admin"))
+                        .err())
+                .contains("--yes to replace [Deny Pub on Topic:audit]");
+        assertThat(admin("acl grant shop Sub Topic:audit --yes")).contains("instead of Deny Pub");
+        assertThat(cluster.expect(2, "acl deny shop Pub Topic:a.b" + as("admin"))
+                        .err())
+                .contains("matches nothing");
+        assertThat(cluster.fails("acl deny admin Pub Topic:audit" + as("admin")))
+                .contains("is a super user");
+    }
+
+    @Test
+    void changesAtASecuredNameServerNeedARight() throws Exception {
+        cluster.restartNameServer(0, List.of(SECURED[0], SECURED[3]));
+        secure("a");
+        admin("topic create orders");
+        for (String user : List.of("monitor", "team", "operator")) {
+            admin("user create " + user + " --save " + directory.resolve(user + ".json"));
+            admin("acl grant " + user + " Get,List *");
+        }
+        admin("acl grant team All Topic:orders");
+        admin("acl grant operator Update Cluster:*");
+        privateFile("forged.json", "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"guess\"}]}");
+        admin("fence set a --reason drain --yes");
+
+        for (String change : List.of("kv put space key value", "fence set a --reason x --yes", "fence lift a")) {
+            assertThat(cluster.fails(change)).contains("it is not signed");
+            assertThat(cluster.fails(change + as("forged"))).contains("check signature failed");
+            assertThat(cluster.fails(change + as("monitor"))).contains("User:monitor has no permission");
+            assertThat(cluster.fails(change + as("team"))).contains("User:team has no permission");
+        }
+        assertThat(admin("fence list -o json")).contains("admin");
+        cluster.ok("fence lift a" + as("operator"));
+        assertThat(cluster.ok("topic delete orders --yes" + as("team"))).contains("route deleted");
+
+        cluster.stopBroker("a");
+        privateFile("servers.json", "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\"}]}");
+        assertThat(cluster.fails("kv put space key value" + as("admin"))).contains("rights cannot be checked");
+        cluster.ok("kv put space key value" + as("servers"));
+    }
+
+    @Test
+    void deletedNameLeavesNoRightAndNoQuota() throws Exception {
+        secure("a");
+        admin("user create shop");
+        admin("acl grant shop Sub Topic:orders Topic:kept Group:workers Topic:%DLQ%workers");
+        admin("quota set --topic orders --messages-in 5");
+        admin("topic create orders");
+        admin("topic create kept");
+        admin("group create workers");
+
+        assertThat(admin("topic delete orders --yes")).contains("removed Allow Sub on Topic:orders from shop");
+        admin("topic delete kept --keep-rights --yes");
+        admin("group delete workers --yes");
+
+        assertThat(admin("acl list shop")).contains("Topic:kept").doesNotContain("orders", "workers");
+        assertThat(admin("quota list")).doesNotContain("orders");
+    }
+
+    @Test
+    void documentedRightsSufficeToReadMessagesAndDeadLetters() throws Exception {
+        secure("a");
+        admin("topic create orders");
+        admin("produce orders first --key k");
+        admin("topic create %DLQ%billing");
+        admin("produce %DLQ%billing dead");
+        admin("user create billing --save " + directory.resolve("billing.json"));
+        assertThat(cluster.fails("dlq list billing" + as("billing"))).contains("Topic:%DLQ%billing");
+        admin("acl grant billing Sub Topic:orders Topic:%DLQ%billing");
+
+        assertThat(cluster.ok("dlq list billing" + as("billing"))).contains("dead");
+        assertThat(cluster.ok("message find orders --key k" + as("billing"))).contains("first");
+        assertThat(cluster.ok("message trace orders --key k" + as("billing"))).contains("stored");
     }
 
     @Test

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the options of a broker come to. */
 class BrokerOptionsTest {
@@ -64,6 +66,72 @@ class BrokerOptionsTest {
         assertThat(settings("--enable-proxy", "-pc", proxy, "--set", "grpcServerPort=9000"))
                 .contains("grpcServerPort=9000");
         assertThat(settings("-pc", proxy)).contains("grpcServerPort=-1");
+    }
+
+    private String proxyFile(String members) throws IOException {
+        return Files.writeString(folder.resolve("rmq-proxy.json"), "{" + members + "}")
+                .toString();
+    }
+
+    @Test
+    void proxysFileTurnsChecksOnAndNeverOff() throws IOException {
+        String on = """
+                "authenticationEnabled": true, "authorizationEnabled": "true",
+                "authenticationMetadataProvider": "org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider\"""";
+
+        assertThat(settings("-c", file("authenticationEnabled=false"), "--enable-proxy", "-pc", proxyFile(on)))
+                .contains("authenticationEnabled=true", "authorizationEnabled=true");
+        assertThat(settings("--enable-proxy", "-pc", proxyFile("\"enableACL\": true")))
+                .contains("aclEnable=true");
+        assertThat(settings(
+                        "-c",
+                        file("authenticationEnabled=true"),
+                        "--enable-proxy",
+                        "-pc",
+                        proxyFile("\"authenticationEnabled\": false")))
+                .contains("authenticationEnabled=true");
+    }
+
+    @Test
+    void proxysFileNamesTheBrokersFileAndACertificate() throws IOException {
+        String members = """
+                "brokerConfigPath": "%s", "tlsTestModeEnable": false, "tlsCertPath": "/a.crt", "tlsKeyPath": "/a.key"
+                """.formatted(file("aclEnable=true"));
+
+        assertThat(settings("--enable-proxy", "-pc", proxyFile(members)))
+                .contains("aclEnable=true", "tls.server.certPath=/a.crt", "tls.server.keyPath=/a.key");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --enable-proxy | "enableACL": "yes"                                               | true or false
+            --enable-proxy | "enableACL": true, "enableACL": false                            | two values
+            --enable-proxy | "authenticationEnable": true                                     | write authenticationEnabled
+            --enable-proxy | "authenticationEnabled": true, "authenticationProvider": "a.Own" | loads no plug-ins
+            -n=a:1         | "authenticationEnabled": true                                    | only with --enable-proxy
+            """)
+    void checkThatCannotApplyFailsTheStartup(String option, String members, String message) throws IOException {
+        StringWriter err = new StringWriter();
+
+        assertThat(Main.run(
+                        new PrintWriter(new StringWriter()),
+                        new PrintWriter(err, true),
+                        "broker",
+                        "-p",
+                        option,
+                        "-pc",
+                        proxyFile(members)))
+                .isNotZero();
+        assertThat(err.toString()).contains(message);
+    }
+
+    @Test
+    void emptyListOfNameServersIsRefused() {
+        StringWriter err = new StringWriter();
+
+        assertThat(Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err, true), "broker", "-p", "-n", ""))
+                .isOne();
+        assertThat(err.toString()).contains("-n is empty");
     }
 
     private String file(String... lines) throws IOException {

@@ -50,6 +50,14 @@ class ConfigSourcesTest {
                 "tls.server.mode=enforce",
                 "aclEnable=yes",
                 "authenticationEnabled=on",
+                "authenticationEnable=true",
+                "enableAcl=true",
+                "operatorAlow=10.0.0.1",
+                "tls.config.file=/no/such/tls.properties",
+                "tls.server.keyPath=/server.key",
+                "tls.server.authClient=true\ntls.server.need.client.auth=require",
+                "enableCreateSysGroup=false",
+                "rejectPullConsumerEnable=true",
                 "listenPort=99999"
             })
     void securitySettingsAndPortsAreNeverGuessed(String line) throws IOException {
@@ -64,6 +72,28 @@ class ConfigSourcesTest {
 
         assertThat(run(server, "-p", "-c", file(text, charset))).isZero();
         assertThat(out.toString().lines()).contains("listenPort=1234");
+    }
+
+    @Test
+    void tlsFileCannotPretendToEnforceTls() throws IOException {
+        Path tls = Files.writeString(folder.resolve("tls.properties"), "tls.server.mode=enforcing");
+        String file = file("tls.config.file=" + tls, "UTF-8");
+
+        assertThat(run("nameserver", "-p", "-c", file)).isEqualTo(ServerRun.FAILED);
+        assertThat(err.toString()).contains("plaintext would be used");
+        assertThat(run("nameserver", "-p", "-c", file, "--set", "tls.server.mode=enforcing"))
+                .isZero();
+        assertThat(run("nameserver", "-p", "-c", file("controllerRaftTls=yes", "UTF-8")))
+                .isEqualTo(ServerRun.FAILED);
+    }
+
+    @Test
+    void reportsAReplacedValueAndHidesAnUnknownSecret() throws IOException {
+        String text = "operatorAllow=10.0.0.1\noperatorAllow=10.0.0.2\nsecretKey=hunter2\nenableAcl=false";
+
+        assertThat(run("broker", "-p", "-c", file(text, "UTF-8"))).isZero();
+        assertThat(err.toString()).contains("key [operatorAllow] has several values");
+        assertThat(out.toString()).contains("operatorAllow=10.0.0.2").doesNotContain("hunter2");
     }
 
     @Test

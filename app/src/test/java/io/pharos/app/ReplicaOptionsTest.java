@@ -40,8 +40,8 @@ class ReplicaOptionsTest {
         "nameserver, three-nodes/nameserver.conf, enableControllerInNamesrv=true",
         "broker, three-nodes/broker.conf, enableControllerMode=true",
         "nameserver, three-nodes/nameserver.conf, peers=192.0.2.10:9876;192.0.2.11:9876;192.0.2.12:9876",
-        "nameserver, three-nodes/nameserver.conf, brokerAllow=127.0.0.0/8;::1;192.0.2.10;192.0.2.11;192.0.2.12",
-        "broker, three-nodes/broker.conf, brokerAllow=127.0.0.0/8;::1;192.0.2.10;192.0.2.11;192.0.2.12",
+        "nameserver, three-nodes/nameserver.conf, brokerAllow=127.0.0.0/8;::1;192.0.2.0/28",
+        "broker, three-nodes/broker.conf, brokerAllow=127.0.0.0/8;::1;192.0.2.0/28",
         "broker, master-slave/master.conf, brokerAllow=127.0.0.0/8;::1;192.0.2.10;192.0.2.11",
         "broker, master-slave/master.conf, brokerRole=SYNC_MASTER",
         "broker, master-slave/slave.conf, brokerRole=SLAVE"

@@ -47,6 +47,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.PutAcl;
@@ -358,6 +359,7 @@ class AccessMatrixTest {
                 new SetQuota(new Quota(QuotaSubject.user("vault"), Map.of(Limit.MESSAGES_IN, 1L))),
                 new DeleteQuota(QuotaSubject.user("vault"), Set.of()),
                 relay,
-                new ForwardRequest(relay));
+                new ForwardRequest(relay),
+                new AuthorizeChange(null, relay));
     }
 }

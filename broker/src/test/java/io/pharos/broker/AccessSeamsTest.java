@@ -9,6 +9,7 @@ import static io.pharos.broker.AccessRig.pop;
 import static io.pharos.broker.AccessRig.pull;
 import static io.pharos.broker.AccessRig.send;
 import static io.pharos.broker.AccessRig.signed;
+import static io.pharos.broker.AccessRig.text;
 import static io.pharos.protocol.internal.access.AclAction.PUB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +35,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.protocol.internal.controller.KnowsGroup;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.route.ClusterInfo;
@@ -42,6 +44,7 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -56,6 +59,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -252,6 +256,35 @@ class AccessSeamsTest {
         rig.ok(master, "app", send("app", "m"));
         await().untilAsserted(() -> assertThat(BrokerRig.bodies(rig.ask(trusted, "app", pull("app", "app", 0, 0))))
                 .containsExactly("m"));
+    }
+
+    @Test
+    void controllerWithAuthenticationNeedsAServerOrARight() throws Exception {
+        rig = new AccessRig(directory, false);
+        String controller = "127.0.0.1:" + TestPorts.reserve();
+        Map<String, String> flags =
+                new HashMap<>(Map.of("bindAddress", "127.0.0.1", "listenPort", "0", "metricsPort", "-1"));
+        flags.put("dataDir", directory.resolve("secured").toString());
+        flags.put("authenticationEnabled", "true");
+        flags.put(
+                "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}");
+        flags.put("enableControllerInNamesrv", "true");
+        flags.put("controllerDLegerPeers", "n0-" + controller);
+        flags.put("controllerDLegerSelfId", "n0");
+        flags.put("controllerRaftPortOffset", "1");
+        try (NameServer names =
+                NameServer.start(NameServerConfig.reader().flags(flags).build(), Clock.system())) {
+            rig.addTeam(rig.start(0, "namesrvAddr", names.address()), "app");
+            Function<Request, String> ask =
+                    request -> text(rig.group.rig.asking(controller, request).join());
+            Request elect = new ElectMaster("b", 1, true);
+
+            assertThat(ask.apply(new KnowsGroup("b"))).contains("it is not signed");
+            assertThat(ask.apply(elect)).contains("it is not signed");
+            await().untilAsserted(
+                            () -> assertThat(ask.apply(signed("app", elect))).contains("User:app has no permission"));
+            assertThat(ask.apply(signed(ROOT, elect))).doesNotContain("permission", "signed", "rights");
+        }
     }
 
     @Test

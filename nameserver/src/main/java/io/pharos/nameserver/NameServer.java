@@ -37,6 +37,7 @@ import io.pharos.server.Vitals;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
+import io.pharos.server.internal.OperatorCheck;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -106,14 +107,11 @@ public final class NameServer implements AutoCloseable {
         admin = new WorkerPool("admin", 1, queue);
         watching = new WorkerPool("watch", 1, queue);
         routes = newRoutes(settings.live(), clock);
-        settings.onChange(this::configure);
-        kv.onChange(namespace -> {
-            if (namespace.equals(KvStore.ORDER_TOPICS)) {
-                configure(settings.live());
-            }
-        });
+        follow(settings);
+
         FenceStore fences = FenceSetup.open(folder.path(), newRun(), routes, metrics, clock, deciding);
         NameServerAccess access = NameServerAccess.of(config, metrics, clock, deciding);
+        OperatorCheck operators = access.operatorCheck(config, client, routes);
         fellows = FellowSetup.of(config, client, access.fellowCredential(), fences, routes, clock, deciding);
         watch = WatchSetup.start(config, routes, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);
@@ -134,15 +132,26 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 noise,
-                this::lacksQuorum);
+                this::lacksQuorum,
+                operators);
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
                 .name("nameserver")
                 .listener(connections)
                 .listener(watch)
                 .observer(metrics)
                 .start();
-        controller = startController(clock);
+        controller = startController(operators, clock);
         begin(settings, copying, clock);
+    }
+
+    /** Applies changes of the settings and of the order configuration to the routes. */
+    private void follow(ConfigStore<LiveSettings> settings) {
+        settings.onChange(this::configure);
+        kv.onChange(namespace -> {
+            if (namespace.equals(KvStore.ORDER_TOPICS)) {
+                configure(settings.live());
+            }
+        });
     }
 
     private boolean lacksQuorum() {
@@ -150,10 +159,10 @@ public final class NameServer implements AutoCloseable {
         return current != null && !current.knowsLeader();
     }
 
-    private @Nullable Controller startController(Clock clock) throws IOException {
+    private @Nullable Controller startController(OperatorCheck operators, Clock clock) throws IOException {
         try {
             return config.get(NameServerKeys.CONTROLLER)
-                    ? new Controller(config, folder.path().resolve("controller"), metrics, clock)
+                    ? new Controller(config, folder.path().resolve("controller"), metrics, operators, clock)
                     : null;
         } catch (IOException | RuntimeException failure) {
             server.close();

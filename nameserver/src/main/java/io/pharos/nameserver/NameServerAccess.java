@@ -5,11 +5,17 @@ import io.pharos.base.Scheduler;
 import io.pharos.nameserver.access.NameServerPlanes;
 import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.nameserver.route.Group;
+import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.remoting.RemotingClient;
 import io.pharos.server.AccessSetup;
 import io.pharos.server.access.AccessRules;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.config.ServerKeys;
+import io.pharos.server.config.internal.SecretKeys;
+import io.pharos.server.internal.OperatorCheck;
+import io.pharos.server.internal.RemotingPeers;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +38,7 @@ record NameServerAccess(
      */
     static NameServerAccess of(NameServerConfig config, NameServerMetrics metrics, Clock clock, Scheduler disk)
             throws IOException {
-        boolean brokerSigned = config.get(ServerKeys.BROKER_SIGNED) || config.get(ServerKeys.AUTHENTICATION);
+        boolean brokerSigned = SecretKeys.admitsOnlyServers(config);
         AccessSetup setup = AccessSetup.of(config, NameServerPlanes.ALL, clock, disk, brokerSigned);
         Supplier<Credentials> credentials = setup.credentials();
         if (brokerSigned && credentials == null) {
@@ -42,5 +48,13 @@ record NameServerAccess(
         Ownership owners = new Ownership(credentials == null ? () -> Credentials.NONE : credentials);
         setup.show(metrics, owners::refusals);
         return new NameServerAccess(setup.rules(), owners, setup.peerCredential());
+    }
+
+    OperatorCheck operatorCheck(NameServerConfig config, RemotingClient client, Routes routes) {
+        return config.get(ServerKeys.AUTHENTICATION)
+                ? new OperatorCheck(
+                        new RemotingPeers(client, fellowCredential),
+                        () -> routes.groups().stream().map(Group::data).toList())
+                : OperatorCheck.NONE;
     }
 }

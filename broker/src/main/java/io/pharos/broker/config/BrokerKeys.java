@@ -255,6 +255,13 @@ public final class BrokerKeys {
     // MessageStoreConfig: what is deleted
     public static final ConfigKey<Long> FILE_RESERVED_TIME =
             number("fileReservedTime", 72, 1, 1_000_000, Use.LIVE, "Hours for which messages are kept.");
+    public static final ConfigKey<Long> CLOCK_JUMP_HOLD_SECONDS = number(
+            "clockJumpHoldSeconds",
+            86_400,
+            0,
+            31_536_000,
+            Use.LIVE,
+            "How long a jump of the wall clock must last before retention follows it; 0 trusts the wall clock.");
     public static final ConfigKey<String> DELETE_WHEN = text(
             "deleteWhen",
             "04",

@@ -34,6 +34,12 @@ final class OriginalKeys {
                     "name its servers in namesrvAddr, or one name of all of them with fetchNameSrvAddrByDnsLookup",
                     """
                     fetchNamesrvAddrByAddressServer=false"""),
+            new Group(
+                    Kind.REFUSED,
+                    "Pharos would not enforce this restriction; remove the key, and use brokerPermission or users' rights",
+                    """
+                    enableCreateSysGroup=true rejectPullConsumerEnable=false startAcceptSendRequestTimeStamp=0
+                    allowRecallWhenBrokerNotWriteable=true"""),
             new Group(Kind.SECRET, "Apache RocketMQ's tiered store is not supported.", """
                     objectStoreAccessKey= objectStoreSecretKey="""),
             new Group(Kind.UNUSED, "Users are replicated state, and decisions are never cached.", """
@@ -60,7 +66,7 @@ final class OriginalKeys {
                     brokerFastFailureEnable=true waitTimeMillsInAckQueue=3000 waitTimeMillsInAdminBrokerQueue=5000
                     waitTimeMillsInHeartbeatQueue=31000 waitTimeMillsInLitePullQueue=5000 waitTimeMillsInPullQueue=5000
                     waitTimeMillsInSendQueue=200 waitTimeMillsInTransactionQueue=3000 putMessageTimeout=8000
-                    startAcceptSendRequestTimeStamp=0 enableNetWorkFlowControl=false"""),
+                    enableNetWorkFlowControl=false"""),
             new Group(Kind.UNUSED, "Replication has timing and rules of its own.", """
                     haSendHeartbeatInterval=5000 haTransferBatchSize=32768 haFlowControlEnable=false
                     haSlaveFallbehindMax=268435456 maxHaTransferByteInSecond=104857600 maxSlaveResendLength=268435456
@@ -92,7 +98,7 @@ final class OriginalKeys {
                     timerRecallToTimelineEnable=true timerReputServiceCorePoolSize=6 timerReputServiceMaxPoolSize=6
                     timerReputServiceQueueCapacity=10000 timerColdDataCheckIntervalMs=60000
                     mappedFileSizeTimerLog=104857600 appendTopicForTimerDeleteKey=false disappearTimeAfterStart=-1
-                    allowRecallWhenBrokerNotWriteable=true maxDelayTime=40"""),
+                    maxDelayTime=40"""),
             new Group(Kind.UNUSED, "Pharos has its own delivery of delayed messages.", """
                     enableScheduleAsyncDeliver=false scheduleAsyncDeliverMaxPendingLimit=2000
                     scheduleAsyncDeliverMaxResendNum2Blocked=3 enableScheduleMessageStats=true
@@ -151,7 +157,7 @@ final class OriginalKeys {
             new Group(Kind.UNUSED, "Pharos always does this, or does not need the setting.", """
                     notifyConsumerIdsChangedEnable=true realTimeNotifyConsumerChange=true transferMsgByHeap=true
                     useServerSideResetOffset=true validateSystemTopicWhenUpdateTopic=true
-                    clearRetryTopicWhenDeleteTopic=true enableCreateSysGroup=true enableRegisterProducer=true
+                    clearRetryTopicWhenDeleteTopic=true enableRegisterProducer=true
                     enableSplitMetadata=true splitMetadataSize=2000 enableMixedMessageType=false
                     storeReplyMessageEnable=true useStaticSubscription=false subscriptionExpiredTimeout=600000
                     consumerOffsetUpdateVersionStep=500 persistConsumerOffsetIncrementally=false
@@ -161,7 +167,7 @@ final class OriginalKeys {
                     isInBrokerContainer=false inBrokerContainer=false defaultQueryMaxNum=32"""),
             new Group(Kind.UNUSED, "Lagging consumers do not slow down others and are not disabled.", """
                     disableConsumeIfConsumerReadSlowly=false consumerFallbehindThreshold=17179869184
-                    rejectPullConsumerEnable=false coldCtrStrategyEnable=false usePIDColdCtrStrategy=true
+                    coldCtrStrategyEnable=false usePIDColdCtrStrategy=true
                     cgColdReadThreshold=3145728 globalColdReadThreshold=104857600 coldDataFlowControlEnable=false
                     coldDataScanEnable=false sampleCountThreshold=5000 sampleSteps=32 accessMessageInMemoryHotRatio=26
                     maxFilterMessageSize=16000 pullBatchMaxMessageCount=160 maxConsumeQueueScan=20000

@@ -25,7 +25,7 @@ class BrokerConfigTest {
     @Test
     void theDefaultsAreThoseOfTheOriginalAndOurs() throws InvalidConfig {
         BrokerConfig config = BrokerConfig.reader()
-                .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", "/nowhere"))
+                .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", ""))
                 .flags(Map.of("brokerName", "a", "brokerIP1", "10.0.0.1"))
                 .build();
 
@@ -40,6 +40,7 @@ class BrokerConfigTest {
                         aclAddressBypass=false
                         aclEnable=false
                         advertisedPort=0
+                        allowRecallWhenBrokerNotWriteable=true
                         asyncLearner=false
                         authenticationEnabled=false
                         authorizationEnabled=false
@@ -59,6 +60,7 @@ class BrokerConfigTest {
                         cleanFileForciblyEnable=true
                         clientAllow=*
                         clientSigned=false
+                        clockJumpHoldSeconds=86400
                         clusterTopicEnable=true
                         configBlackList=configBlackList;brokerConfigPath
                         configManagerVersion=v1
@@ -73,6 +75,7 @@ class BrokerConfigTest {
                         diskSpaceCleanForciblyRatio=85
                         diskSpaceWarningLevelRatio=90
                         enableControllerMode=false
+                        enableCreateSysGroup=true
                         enableDLegerCommitLog=false
                         enableLmq=false
                         enableMultiDispatch=false
@@ -146,6 +149,7 @@ class BrokerConfigTest {
                         regionId=DefaultRegion
                         registerBrokerTimeoutMills=24000
                         registerNameServerPeriod=30000
+                        rejectPullConsumerEnable=false
                         rejectTransactionMessage=false
                         releaseLocksOnDisconnect=false
                         serverChannelMaxIdleTimeSeconds=120
@@ -157,6 +161,7 @@ class BrokerConfigTest {
                         shutdownWaitTimeSeconds=30
                         slaveReadEnable=false
                         slaveTimeout=3000
+                        startAcceptSendRequestTimeStamp=0
                         storePathCommitLog=/home/mq/store/commitlog
                         storePathRootDir=/home/mq/store
                         storeType=default
@@ -172,7 +177,6 @@ class BrokerConfigTest {
                         timerWheelEnable=true
                         tls.client.authServer=false
                         tls.client.verifyHostName=false
-                        tls.config.file=/nowhere
                         tls.enable=false
                         tls.server.authClient=false
                         tls.server.mode=permissive

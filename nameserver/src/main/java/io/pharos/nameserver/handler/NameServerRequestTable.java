@@ -19,6 +19,7 @@ import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.BrokerHeartbeat;
@@ -44,9 +45,12 @@ import io.pharos.protocol.namesrv.UnregisterBroker;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import io.pharos.protocol.namesrv.WipeWritePermission;
 import io.pharos.remoting.Gate;
+import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.config.ConfigStore;
+import io.pharos.server.internal.OperatorCheck;
+import io.pharos.server.internal.OperatorCheck.Target;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -109,6 +113,19 @@ public final class NameServerRequestTable {
             Function<RequestSpec<?>, @Nullable Gate> gates,
             LogLimiter noise,
             BooleanSupplier lacksQuorum) {
+        return of(subjects, pools, registrations, gates, noise, lacksQuorum, OperatorCheck.NONE);
+    }
+
+    /** The same with a check of the operators' rights. Not part of the public API. */
+    public static RequestTable of(
+            Subjects subjects,
+            Pools pools,
+            RegistrationObserver registrations,
+            Function<RequestSpec<?>, @Nullable Gate> gates,
+            LogLimiter noise,
+            BooleanSupplier lacksQuorum,
+            OperatorCheck check) {
+
         Routes routes = subjects.routes();
         KvStore kv = subjects.kv();
         ConfigStore<LiveSettings> config = subjects.config();
@@ -121,7 +138,8 @@ public final class NameServerRequestTable {
         FellowHandlers others = new FellowHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
         WatchHandlers watches = new WatchHandlers(subjects.watch(), lacksQuorum);
-        return RequestTable.builder()
+        return new Changes(check, admin)
+                .of(broker, fences, store, settings)
                 .onEventLoop(GetRouteInfo.SPEC, answering(query::route))
                 .onEventLoop(
                         RegisterBroker.SPEC,
@@ -131,7 +149,6 @@ public final class NameServerRequestTable {
                 .onEventLoop(QueryDataVersion.SPEC, answering(broker::dataVersion))
                 .onEventLoop(UnregisterBroker.SPEC, broker::unregister)
                 .onEventLoop(GetBrokerMemberGroup.SPEC, answering((request, on) -> query.memberGroup(request)))
-                .onEventLoop(DeleteTopic.SPEC, broker::deleteTopic)
                 .onEventLoop(GetKvConfig.SPEC, answering((request, on) -> store.get(request)))
                 .on(admin, RegisterTopic.SPEC, broker::registerTopic)
                 .on(admin, GetBrokerClusterInfo.SPEC, answering((request, on) -> query.clusterInfo()))
@@ -147,18 +164,11 @@ public final class NameServerRequestTable {
                         admin,
                         GetHasUnitSubUnunitTopicList.SPEC,
                         answering((request, on) -> query.unitTopics(UnitFilter.SUBSCRIBED_NOT_UNIT)))
-                .on(admin, WipeWritePermission.SPEC, fences::stopWrites)
-                .on(admin, AddWritePermission.SPEC, fences::allowWrites)
-                .on(admin, SetFence.SPEC, fences::set)
-                .on(admin, LiftFence.SPEC, fences::lift)
                 .on(admin, ListFences.SPEC, answering((request, on) -> fences.list()))
                 .on(admin, GetDecisions.SPEC, answering((request, on) -> others.decisions(request)))
                 .on(admin, GetDivergence.SPEC, answering((request, on) -> others.divergence()))
                 .on(admin, ExplainRoute.SPEC, answering((request, on) -> explain.explain(request)))
-                .on(admin, PutKvConfig.SPEC, answering(store::put))
-                .on(admin, DeleteKvConfig.SPEC, answering(store::delete))
                 .on(admin, GetKvListByNamespace.SPEC, answering((request, on) -> store.list(request)))
-                .on(admin, UpdateNamesrvConfig.SPEC, answering(settings::update))
                 .on(admin, GetNamesrvConfig.SPEC, answering((request, on) -> settings.show()))
                 .on(pools.watching(), WatchRoutes.SPEC, answering(watches::watch))
                 .on(pools.watching(), UnwatchRoutes.SPEC, answering(watches::unwatch))
@@ -167,5 +177,35 @@ public final class NameServerRequestTable {
                 .mayWait(DeleteTopic.SPEC)
                 .behind(gates)
                 .build();
+    }
+
+    /** The requests of the operator plane, each after the check of its sender's right. */
+    private record Changes(OperatorCheck check, Executor admin) {
+        RequestTable.Builder of(
+                BrokerHandlers broker, FenceHandlers fences, KvHandlers store, ConfigHandlers settings) {
+            RequestTable.Builder table = RequestTable.builder()
+                    .onEventLoop(
+                            DeleteTopic.SPEC,
+                            check.before(
+                                    admin,
+                                    request -> new Target(request.clusterName(), null, request.topic()),
+                                    broker::deleteTopic));
+            add(table, WipeWritePermission.SPEC, WipeWritePermission::brokerName, fences::stopWrites);
+            add(table, AddWritePermission.SPEC, AddWritePermission::brokerName, fences::allowWrites);
+            add(table, SetFence.SPEC, SetFence::brokerName, fences::set);
+            add(table, LiftFence.SPEC, LiftFence::brokerName, fences::lift);
+            add(table, PutKvConfig.SPEC, request -> null, answering(store::put));
+            add(table, DeleteKvConfig.SPEC, request -> null, answering(store::delete));
+            add(table, UpdateNamesrvConfig.SPEC, request -> null, answering(settings::update));
+            return table;
+        }
+
+        private <Q extends Request> void add(
+                RequestTable.Builder table,
+                RequestSpec<Q> spec,
+                Function<Q, @Nullable String> broker,
+                Handler<Q> handler) {
+            table.on(admin, spec, check.before(admin, request -> Target.ofBroker(broker.apply(request)), handler));
+        }
     }
 }

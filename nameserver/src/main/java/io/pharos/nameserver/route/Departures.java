@@ -19,6 +19,9 @@ final class Departures {
     /** Brokers that one topic is remembered of. */
     static final int MOST_OF_TOPIC = 16;
 
+    /** Tools find dead groups by this topic's departures, so other topics never push them out. */
+    private static final String ON_EVERY_BROKER = "SELF_TEST_TOPIC";
+
     private final ConcurrentHashMap<String, List<Departure>> byTopic = new ConcurrentHashMap<>();
     private final Deque<Departure> withBrokers = new ArrayDeque<>();
     private final Deque<Departure> alone = new ArrayDeque<>();
@@ -44,6 +47,9 @@ final class Departures {
             }
         }
         byTopic.put(departure.topic(), List.copyOf(known));
+        if (departure.topic().equals(ON_EVERY_BROKER)) {
+            return;
+        }
         Deque<Departure> order = departure.why().ofBroker() ? withBrokers : alone;
         order.add(departure);
         if (order.size() > MOST) {

@@ -35,7 +35,9 @@ final class FileValues {
         if (key.isText() && value.matches("([\"']).*\\1")) {
             warn.accept("the quotes are part of the value; properties files need none");
         }
-        if (key.use() == ConfigKey.Use.PLACE || NEVER_GUESSED.contains(key)) {
+        if (key.use() == ConfigKey.Use.PLACE
+                || NEVER_GUESSED.contains(key)
+                || key.name().equals("controllerRaftTls")) {
             return value;
         }
         try {

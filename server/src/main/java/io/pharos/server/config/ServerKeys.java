@@ -253,7 +253,7 @@ public final class ServerKeys {
             "authenticationEnabled",
             false,
             Use.PLACE,
-            "A broker serves only signed requests; a name server lets only a server's credential register.");
+            "A broker serves only signed requests; a name server lets only a server's credential register, and requires a right for changes.");
 
     private ServerKeys() {}
 }

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the settings of a server from several sources, the later one winning. Problems are collected and told together.
@@ -67,6 +69,10 @@ public final class SettingsReader {
             ConfigKey<?> key = catalog.find(SYSTEM_PROPERTIES.getOrDefault(name, name));
             if (key != null && (SYSTEM_PROPERTIES.containsKey(name) || name.startsWith("tls."))) {
                 set(key, value, "system property " + name);
+            } else if (key == null
+                    && name.startsWith("tls.")
+                    && SecuritySettings.meantBy(name, value, catalog) != null) {
+                refuseIfSecurityKey(name, value, "the system properties");
             } else if (Stream.of("rocketmq.", "com.rocketmq.", "tls.").anyMatch(name::startsWith)) {
                 remark("system property " + Quoted.bounded(name) + " has no effect");
             }
@@ -93,7 +99,7 @@ public final class SettingsReader {
     public void file(Path file, ConfigKey<String> itself) {
         Map<String, String> entries;
         try {
-            entries = properties(TextFiles.read(file));
+            entries = entriesOf(file);
         } catch (IllegalArgumentException malformed) {
             problem(
                     "cannot read file " + file
@@ -106,6 +112,21 @@ public final class SettingsReader {
         }
         set(itself, file.toAbsolutePath().toString(), "flag");
         entries.forEach((name, value) -> fileEntry(name, value, "file " + file.getFileName()));
+    }
+
+    private Map<String, String> entriesOf(Path file) throws IOException {
+        return properties(
+                TextFiles.read(file),
+                name -> remark("key [" + Quoted.bounded(name) + "] has several values in file " + file.getFileName()
+                        + "; the last one applies"));
+    }
+
+    private void refuseIfSecurityKey(String name, String value, String source) {
+        ConfigKey<?> meant = SecuritySettings.meantBy(name, value, catalog);
+        if (meant != null) {
+            problem("unknown key [" + Quoted.bounded(name.split("\\{", -1)[0]) + "] in " + source
+                    + " would protect nothing; write " + meant.name() + ", or remove it");
+        }
     }
 
     private void fileEntry(String name, String written, String source) {
@@ -176,6 +197,7 @@ public final class SettingsReader {
     public Settings build(Function<Settings, List<String>> checks) throws InvalidConfig {
         tlsFile();
         setDefault(ServerKeys.TLS_ENABLE, get(ServerKeys.TLS_MODE).equals("enforcing"));
+        SecuritySettings.checkTls(this);
         setDefault(ServerKeys.METRICS_PORT, metricsPort(get(ServerKeys.LISTEN_PORT)));
         Settings settings = new Settings(catalog, values, extras, remarks);
         checkTransport(settings);
@@ -247,7 +269,22 @@ public final class SettingsReader {
      * @throws IllegalArgumentException when it is malformed
      */
     static Map<String, String> properties(String text) {
-        Properties parsed = new Properties();
+        return properties(text, name -> {});
+    }
+
+    private static Map<String, String> properties(String text, Consumer<String> replaced) {
+        Properties parsed = new Properties() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public synchronized @Nullable Object put(Object name, Object value) {
+                Object before = super.put(name, value);
+                if (before != null && !before.equals(value)) {
+                    replaced.accept(name.toString());
+                }
+                return before;
+            }
+        };
         try {
             parsed.load(new StringReader(text));
         } catch (IOException impossible) {
@@ -265,7 +302,10 @@ public final class SettingsReader {
         }
         ConfigKey<?> key = catalog.find(name);
         if (key == null) {
-            extras.put(name, value);
+            refuseIfSecurityKey(name, value, source);
+            if (!SecuritySettings.looksSecret(name)) {
+                extras.put(name, value);
+            }
             remark(catalog.unknown(name, " in " + source));
             return;
         }
@@ -281,20 +321,34 @@ public final class SettingsReader {
     private void tlsFile() {
         Path file = Path.of(get(ServerKeys.TLS_FILE));
         if (!Files.isRegularFile(file)) {
+            if (!List.of("", ServerKeys.TLS_FILE.defaultValue()).contains(get(ServerKeys.TLS_FILE))) {
+                problem("tls.config.file " + file + " is not a readable file; correct the path, or remove the key");
+            }
             return;
         }
         try {
-            properties(TextFiles.read(file)).forEach((name, value) -> {
+            entriesOf(file).forEach((name, value) -> {
                 ConfigKey<?> key = catalog.find(name);
                 if (key != null && name.startsWith("tls.") && !NOT_IN_TLS_FILE.contains(key)) {
                     fileEntry(name, value, "file " + file);
+                } else if (key != null && SecuritySettings.requiresTls(key, value) && !isDecided(key)) {
+                    problem(name + " has no effect in file " + file + ", so plaintext would be used; move it to the -c"
+                            + " file, or remove it");
                 } else {
+                    if (key == null) {
+                        refuseIfSecurityKey(name, value, "file " + file);
+                    }
                     remark("key [" + Quoted.bounded(name) + "] has no effect in file " + file);
                 }
             });
         } catch (IOException | IllegalArgumentException failure) {
             problem("cannot read TLS file " + file + " (" + failure.getClass().getSimpleName() + ")");
         }
+    }
+
+    /** Whether another source decides on what a key of the TLS file asks for. */
+    private boolean isDecided(ConfigKey<?> key) {
+        return isSet(key) || get(ServerKeys.TLS_MODE).equals("enforcing");
     }
 
     private static long metricsPort(long listenPort) {

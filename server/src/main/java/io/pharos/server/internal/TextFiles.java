@@ -16,7 +16,12 @@ public final class TextFiles {
      * ISO-8859-1, as by Apache RocketMQ, so a comment in another encoding does no harm.
      */
     public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        return decode(Files.readAllBytes(file));
+    }
+
+    /** The same for bytes from elsewhere, such as standard input. */
+    public static String decode(byte[] bytes) {
+
         String latin = new String(bytes, StandardCharsets.ISO_8859_1);
         if (latin.startsWith("\377\376") || latin.startsWith("\376\377")) {
             return new String(bytes, StandardCharsets.UTF_16);

@@ -181,14 +181,16 @@ public final class AccessAdmin {
     /** An entry adds its actions to an existing one with the same decision and addresses, and replaces any other. */
     public List<Outcome> put(Scope scope, String user, List<AclEntry> entries) {
         return change(scope, broker -> {
+            if (entries.stream().anyMatch(entry -> !entry.allow()) && isSuper(broker, user)) {
+                throw AdminException.rejected(
+                        user + " is a super user, whom no entry restricts; first run 'pharos user update --normal'");
+            }
             List<AclEntry> existing = BrokerUsers.of(broker).entries(user);
             List<AclEntry> merged = new ArrayList<>();
             List<String> details = new ArrayList<>();
             for (AclEntry entry : entries) {
                 AclEntry old = find(existing, entry.policy(), entry.resource());
-                boolean adds = old != null
-                        && old.allow() == entry.allow()
-                        && Set.copyOf(old.sourceIps()).equals(Set.copyOf(entry.sourceIps()));
+                boolean adds = old != null && addsTo(old, entry);
                 AclEntry next = old != null && adds ? union(old, entry) : entry;
                 merged.add(next);
                 details.add(next + (old == null || adds ? "" : ", instead of " + old));
@@ -196,6 +198,26 @@ public final class AccessAdmin {
             broker.call(new PutAcl(false, new Acl(user, merged)));
             return String.join("; ", details);
         });
+    }
+
+    /** The entries that {@link #put} would replace on any group. */
+    public List<AclEntry> replacedBy(Scope scope, String user, List<AclEntry> entries) {
+        return discovery.query(scope, broker -> BrokerUsers.of(broker).entries(user)).value().values().stream()
+                .flatMap(existing -> entries.stream()
+                        .flatMap(entry -> Stream.ofNullable(find(existing, entry.policy(), entry.resource()))
+                                .filter(old -> !addsTo(old, entry))))
+                .distinct()
+                .toList();
+    }
+
+    private static boolean addsTo(AclEntry old, AclEntry added) {
+        return old.allow() == added.allow() && Set.copyOf(old.sourceIps()).equals(Set.copyOf(added.sourceIps()));
+    }
+
+    private static boolean isSuper(BrokerClient broker, String user) {
+        return broker.read(
+                UserRequest.of(UserRequest.Kind.GET, user),
+                body -> body.hasRemaining() && UserInfo.decode(body).isSuper());
     }
 
     private static AclEntry union(AclEntry old, AclEntry added) {

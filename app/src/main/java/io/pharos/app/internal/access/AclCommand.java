@@ -1,12 +1,11 @@
 package io.pharos.app.internal.access;
 
 import io.pharos.admin.internal.access.AccessAdmin;
-import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
+import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.protocol.internal.access.AclAction;
@@ -14,6 +13,7 @@ import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.remoting.access.AddressList;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -121,44 +121,54 @@ public final class AclCommand extends CommandGroup {
         @Mixin
         private ScopeOptions scope = new ScopeOptions();
 
-        List<Outcome> put(AdminClient client, boolean allow) {
+        List<AclEntry> parse(boolean allow) {
             if (sourceIps.stream().anyMatch(String::isBlank)) {
                 throw AdminException.invalid("--from has an empty address");
             }
             AddressList unused = parsed(() -> AddressList.parse(String.join(",", sourceIps)));
-            List<AclEntry> entries = parsed(() -> resources.stream()
+            return parsed(() -> resources.stream()
                     .map(resource -> new AclEntry(
-                            policy(fallback),
-                            AclResource.parse(resource),
-                            Stream.of(actions.split(",", -1))
-                                    .map(AclAction::parse)
-                                    .collect(Collectors.toSet()),
-                            sourceIps,
-                            allow))
+                                    policy(fallback),
+                                    AclResource.parse(resource),
+                                    Stream.of(actions.split(",", -1))
+                                            .map(AclAction::parse)
+                                            .collect(Collectors.toSet()),
+                                    sourceIps,
+                                    allow)
+                            .requireEffective())
                     .toList());
-            return new AccessAdmin(client).put(scope.get(), user, entries);
+        }
+    }
+
+    /** Adds entries, and asks before one replaces another. */
+    abstract static class Put extends DestructiveCommand {
+        @Mixin
+        private Entries entries = new Entries();
+
+        final int put(boolean allow) throws IOException {
+            List<AclEntry> added = entries.parse(allow);
+            AccessAdmin access = new AccessAdmin(admin());
+            List<AclEntry> replaced = access.replacedBy(entries.scope.get(), entries.user, added);
+            if (!replaced.isEmpty()) {
+                confirm("replace " + replaced + ", because a user has one entry for a resource");
+            }
+            return output().outcomes(access.put(entries.scope.get(), entries.user, added));
         }
     }
 
     @Command(name = "grant", description = "Allows a user actions on resources.")
-    static final class Grant extends ClientCommand {
-        @Mixin
-        private Entries entries = new Entries();
-
+    static final class Grant extends Put {
         @Override
-        protected int run() {
-            return output().outcomes(entries.put(admin(), true));
+        protected int run() throws IOException {
+            return put(true);
         }
     }
 
     @Command(name = "deny", description = "Denies a user actions that a wider entry allows.")
-    static final class Deny extends ClientCommand {
-        @Mixin
-        private Entries entries = new Entries();
-
+    static final class Deny extends Put {
         @Override
-        protected int run() {
-            return output().outcomes(entries.put(admin(), false));
+        protected int run() throws IOException {
+            return put(false);
         }
     }
 

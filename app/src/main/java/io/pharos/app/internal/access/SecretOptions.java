@@ -1,23 +1,17 @@
 package io.pharos.app.internal.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Output;
-import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.json.Json;
 import io.pharos.server.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,45 +69,18 @@ final class SecretOptions {
         return code;
     }
 
-    /** The file has only the secret, or is one that {@code --save} wrote. */
-    private static String read(Path file, String user, Environment environment) throws IOException {
-        String text;
+    private static String read(Path file, String user, Environment environment) {
         try {
-            text = (file.toString().equals("-")
-                            ? new String(environment.in().readNBytes(1 << 16), UTF_8)
-                            : TextFiles.read(file))
-                    .strip();
+            return SecretText.parse(
+                    file.toString().equals("-")
+                            ? TextFiles.decode(environment.in().readNBytes(1 << 20))
+                            : TextFiles.read(file),
+                    user);
         } catch (IOException failure) {
             throw AdminException.invalid("--secret-file cannot be read: " + failure);
+        } catch (IllegalArgumentException invalid) {
+            throw AdminException.invalid("--secret-file: " + invalid.getMessage());
         }
-        if (text.startsWith("{") && text.contains("\"credentials\"")) {
-            return secretIn(text, user);
-        }
-        if (text.isEmpty() || text.lines().count() > 1) {
-            throw AdminException.invalid("--secret-file must have the secret on one line, and nothing else");
-        }
-        return text;
-    }
-
-    private static String secretIn(String text, String user) {
-        Map<String, String> members = new HashMap<>();
-        try {
-            Json.read("--secret-file", UTF_8.encode(text), json -> {
-                for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-                    if (token == JsonToken.VALUE_STRING) {
-                        members.put(json.currentName(), json.getText());
-                    }
-                }
-                return members;
-            });
-        } catch (RequestFailed malformed) {
-            members.clear();
-        }
-        String secret = members.get("secretKey");
-        if (secret == null || !user.equals(members.get("accessKey"))) {
-            throw AdminException.invalid("--secret-file is not a file that --save wrote for " + Quoted.bounded(user));
-        }
-        return secret;
     }
 
     private static void save(Path file, String user, String secret) throws IOException {

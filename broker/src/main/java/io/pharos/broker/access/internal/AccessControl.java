@@ -12,6 +12,7 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.remoting.Connection;
@@ -48,6 +49,7 @@ public final class AccessControl implements AccessGuard {
     private final @Nullable PlainAclFiles plainFiles;
     private final boolean bypassing;
     private volatile Predicate<String> isGroup = name -> false;
+    private volatile BooleanSupplier isEmptyReplica = () -> false;
 
     /**
      * Reads the key file and the ACL 1.0 files.
@@ -67,7 +69,7 @@ public final class AccessControl implements AccessGuard {
         BrokerConfig start = config.get();
         enabled = AccessKeys.authenticates(start);
         grants = new Grants(background);
-        plainFiles = start.get(AccessKeys.PLAIN_ACL) ? PlainAclFiles.open(start) : null;
+        plainFiles = AccessKeys.usesPlainAcl(start) ? PlainAclFiles.open(start) : null;
         bypassing = start.get(AccessKeys.ADDRESS_BYPASS);
         boolean migrates = start.get(AccessKeys.MIGRATE) && start.get(ServerKeys.AUTHENTICATION);
         accounts = new Accounts(
@@ -82,7 +84,8 @@ public final class AccessControl implements AccessGuard {
         // ACL 1.0 always checks rights, so it does for the users beside its accounts too.
         evaluator = new Evaluator(
                 start.get(AccessKeys.AUTHORIZATION) || !start.get(ServerKeys.AUTHENTICATION),
-                start.get(BrokerKeys.MSG_TRACE_TOPIC_NAME));
+                start.get(BrokerKeys.MSG_TRACE_TOPIC_NAME),
+                start.identity().cluster());
         needs = new Needs(start.identity().cluster(), name -> isGroup.test(name));
         denials = new Denials(clock);
     }
@@ -100,6 +103,11 @@ public final class AccessControl implements AccessGuard {
     /** Tells the retry topic of a group from that of a pop consumer, which can have the same name. */
     public void knowGroupsBy(Predicate<String> exists) {
         isGroup = exists;
+    }
+
+    /** Sets the test for a new replica that has not copied its group's users yet. */
+    public void knowEmptinessBy(BooleanSupplier test) {
+        isEmptyReplica = test;
     }
 
     boolean isReportOnly() {
@@ -160,6 +168,12 @@ public final class AccessControl implements AccessGuard {
 
     /** Records a denial, and returns the exception to throw. */
     RequestFailed refuse(Denial denial, Connection connection) {
+        if (!denial.user().isEmpty() && isEmptyReplica.getAsBoolean() && accounts.find(denial.user()) == null) {
+            // Clients give up after a denial, and try again after this.
+            return new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this replica has not copied its group's users yet; send the request again, or to another replica");
+        }
         denials.add(denial, connection, false);
         return denial.toRefusal(connection);
     }

@@ -83,13 +83,16 @@ final class Accounts {
 
     @Nullable
     Account find(String name) {
-        Credentials.Entry credential = credentials.get().find(name);
-        if (credential != null) {
-            return Account.of(credential);
-        }
-        Account account = plain.get(name);
+        Account account = inFiles(name);
         UserTable.Row row = account == null ? user(name) : null;
         return row == null ? account : row.account();
+    }
+
+    /** The credential or ACL 1.0 account of a name, which hides a user of that name. */
+    @Nullable
+    Account inFiles(String name) {
+        Credentials.Entry credential = credentials.get().find(name);
+        return credential == null ? plain.get(name) : Account.of(credential);
     }
 
     /** A user that requests can change. */

@@ -7,6 +7,7 @@ import io.pharos.remoting.Connection;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.server.access.Plane;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,12 @@ final class Evaluator {
             new Decision(true, null, "the credentialsFile allows it every request of the client plane");
     private static final Decision PLAIN_QUERY = new Decision(true, null, "an ACL 1.0 account may make every query");
     private static final Decision TRACE = new Decision(true, null, "every user may write traces");
+    private static final Decision PLAIN_REPLY = new Decision(true, null, "an ACL 1.0 account may reply to requests");
     private static final Decision NO_MATCH = new Decision(false, null, "no entry matches");
 
     private final boolean authorizing;
     private final AclResource traceTopic;
+    private final String replyTopic;
 
     /** {@code rule} explains a decision that no entry has made. */
     record Decision(boolean allowed, @Nullable AclEntry entry, String rule) {
@@ -30,8 +33,9 @@ final class Evaluator {
         }
     }
 
-    Evaluator(boolean authorizing, String traceTopic) {
+    Evaluator(boolean authorizing, String traceTopic, String cluster) {
         this.authorizing = authorizing;
+        replyTopic = cluster + "_REPLY_TOPIC";
         this.traceTopic = AclResource.of(AclResource.Type.TOPIC, traceTopic);
     }
 
@@ -70,10 +74,25 @@ final class Evaluator {
         AclEntry entry = need.actions().contains(AclAction.LIST)
                 ? account.rights().decide(need.resource(), need.actions(), comesFrom)
                 : account.rights().decideAll(need.resource(), need.actions(), comesFrom);
-        if (entry != null) {
-            return new Decision(entry.allow(), entry, "");
+        if (entry != null && entry.allow()) {
+            return new Decision(true, entry, "");
         }
-        return need.actions().contains(AclAction.PUB) && need.resource().equals(traceTopic) ? TRACE : NO_MATCH;
+        Decision implied = need.actions().contains(AclAction.PUB) ? impliedPub(account, need.resource()) : null;
+        if (implied != null && account.rights().decide(need.resource(), Set.of(AclAction.PUB), comesFrom) == null) {
+            return implied;
+        }
+        return entry == null ? NO_MATCH : new Decision(false, entry, "");
+    }
+
+    /** The decision for a topic that an account may send to unless an entry denies it; null for other resources. */
+    private @Nullable Decision impliedPub(Account account, AclResource resource) {
+        if (resource.equals(traceTopic)) {
+            return TRACE;
+        }
+        // A client puts its namespace before the reply topic.
+        boolean isReply = resource.type() == AclResource.Type.TOPIC
+                && (resource.name().equals(replyTopic) || resource.name().endsWith("%" + replyTopic));
+        return isReply && account.kind() == Account.Kind.PLAIN ? PLAIN_REPLY : null;
     }
 
     /** The denial of the first need that is not allowed; null if all are. */

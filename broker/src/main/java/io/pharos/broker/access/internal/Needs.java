@@ -2,10 +2,9 @@ package io.pharos.broker.access.internal;
 
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclResource;
-import io.pharos.protocol.message.DelayLevels;
-import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
@@ -19,13 +18,6 @@ import java.util.stream.Stream;
 /** Translates what a request names into what its sender must be allowed. Thread-safe. */
 final class Needs {
     private static final Set<AclAction> SUBSCRIBE = Set.of(AclAction.SUB);
-
-    /** These hold the waiting messages of all topics. */
-    private static final Set<String> HOLDING_TOPICS = Set.of(
-            DelayLevels.TOPIC,
-            "RMQ_SYS_TRANS_HALF_TOPIC",
-            "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC",
-            "TRANS_CHECK_MAX_TIME_TOPIC");
 
     private final AclResource cluster;
     private final Predicate<String> isGroup;
@@ -53,17 +45,10 @@ final class Needs {
         return needs;
     }
 
-    /** The topic to which a stored message belongs. */
+    /** The topic to which a stored message belongs; all topics if it waits in a system topic and names none. */
     static Resource topicOf(MessageRecord record) {
-        String topic = record.topic();
-        return Resource.topic(
-                holdsOtherTopics(topic)
-                        ? MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)
-                        : topic);
-    }
-
-    private static boolean holdsOtherTopics(String topic) {
-        return HOLDING_TOPICS.contains(topic) || topic.startsWith("rmq_sys_");
+        String topic = StoredMessages.topicOf(record);
+        return Resource.topic(StoredMessages.holdsOtherTopics(topic) ? null : topic);
     }
 
     private void addTopic(List<Need> needs, String topic, Set<AclAction> actions, List<Resource> all) {
@@ -83,8 +68,9 @@ final class Needs {
     }
 
     private static Need ofTopic(String topic, Set<AclAction> actions) {
-        boolean readsAll =
-                actions.contains(AclAction.SUB) && !actions.contains(AclAction.PUB) && holdsOtherTopics(topic);
+        boolean readsAll = actions.contains(AclAction.SUB)
+                && !actions.contains(AclAction.PUB)
+                && StoredMessages.holdsOtherTopics(topic);
         return new Need(named(AclResource.Type.TOPIC, readsAll ? Resource.ALL : topic), actions);
     }
 

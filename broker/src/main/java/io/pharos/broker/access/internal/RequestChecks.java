@@ -8,7 +8,10 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -17,9 +20,11 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.Interceptor;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.server.config.Settings;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
@@ -141,6 +146,19 @@ public final class RequestChecks {
             return access.needs.of(resources, actions, topicActions);
         }
 
+        /** The right on a dead letter topic suffices to list it, which the tools do in groups of their own. */
+        private List<Resource> resourcesOf(Request request) {
+            List<Resource> named = descriptor.resourcesOf(request);
+            String topic = null;
+            if (request instanceof PullMessage pull && pull.consumerGroup().equals("TOOLS_CONSUMER")) {
+                topic = pull.topic();
+            } else if (request instanceof QueryConsumerOffset query
+                    && query.consumerGroup().equals("PHAROS_DLQ_RESEND")) {
+                topic = query.topic();
+            }
+            return topic != null && topic.startsWith(Names.DEAD_LETTERS) ? List.of(Resource.topic(topic)) : named;
+        }
+
         CompletionStage<Reply> administer(
                 Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
             Account account = access.accountOf(exchange);
@@ -163,10 +181,13 @@ public final class RequestChecks {
                 checkSettings(update, exchange);
             }
             Account account = access.accountOf(exchange);
-            if (account == null && needsNoUser) {
+            // The whitelists name remoting requests. They do not exempt the gRPC calls that are translated into those.
+            boolean isRemoting = !(exchange.connection() instanceof VerifiedConnection);
+            boolean exempt = needsNoRights && isRemoting;
+            if (account == null && needsNoUser && isRemoting) {
                 return handler.get();
             }
-            List<Resource> resources = needsNoRights ? List.of() : descriptor.resourcesOf(request);
+            List<Resource> resources = exempt ? List.of() : resourcesOf(request);
             List<Need> needs = needsOf(resources);
             access.require(exchange, descriptor.plane(), needs);
             if (request instanceof HeartBeat) {
@@ -175,7 +196,7 @@ public final class RequestChecks {
             if (descriptor.authorization().waits()) {
                 return access.grants.guard(access.grant(exchange, needs), handler.get());
             }
-            OptionalLong offset = needsNoRights ? OptionalLong.empty() : descriptor.recordOf(request);
+            OptionalLong offset = exempt ? OptionalLong.empty() : descriptor.recordOf(request);
             if (offset.isEmpty() || account == null || access.evaluator.isUnrestricted(account, descriptor.plane())) {
                 return handler.get();
             }
@@ -190,7 +211,7 @@ public final class RequestChecks {
 
         /** A missing record is refused here, because one could be appended before the handler reads it. */
         private void checkRecord(long offset, List<Resource> named, Exchange exchange) {
-            Optional<MessageRecord> record = store.recordAt(offset);
+            Optional<MessageRecord> record = StoredMessages.at(store, offset);
             if (record.isEmpty() && !access.isReportOnly()) {
                 throw new RequestFailed(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
             }

@@ -4,12 +4,12 @@ import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.remoting.access.AddressList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,8 @@ public final class Rights {
         }
 
         /** Behind a proxy, Allow needs both addresses in the list, and one suffices for Deny. */
-        boolean appliesTo(Set<AclAction> actions, Predicate<AddressList> comesFrom) {
-            return (entry.actions().contains(AclAction.ALL) || !Collections.disjoint(entry.actions(), actions))
+        boolean appliesTo(AclAction action, Predicate<AddressList> comesFrom) {
+            return (entry.actions().contains(AclAction.ALL) || entry.actions().contains(action))
                     && (addresses == null || comesFrom.test(addresses) == entry.allow());
         }
     }
@@ -72,27 +72,48 @@ public final class Rights {
      * @param comesFrom whether the caller's addresses are all in a list
      */
     public @Nullable AclEntry decide(AclResource resource, Set<AclAction> actions, Predicate<AddressList> comesFrom) {
-        Rule single = first(exact.getOrDefault(resource.name(), List.of()), resource, actions, comesFrom);
+        return anyOf(actions, action -> decide(resource, action, comesFrom));
+    }
+
+    /** As {@link #decide}, but a prefix is allowed only if every name within it is. */
+    @Nullable
+    AclEntry decideAll(AclResource resource, Set<AclAction> actions, Predicate<AddressList> comesFrom) {
+        return anyOf(actions, action -> decideAll(resource, action, comesFrom));
+    }
+
+    /** Each action is decided by itself, so that a Deny of one does not hide an Allow of another. */
+    private static @Nullable AclEntry anyOf(Set<AclAction> actions, Function<AclAction, @Nullable AclEntry> decide) {
+        AclEntry denying = null;
+        for (AclAction action : actions) {
+            AclEntry entry = decide.apply(action);
+            if (entry != null && entry.allow()) {
+                return entry;
+            }
+            denying = denying == null ? entry : denying;
+        }
+        return denying;
+    }
+
+    private @Nullable AclEntry decide(AclResource resource, AclAction action, Predicate<AddressList> comesFrom) {
+        Rule single = first(exact.getOrDefault(resource.name(), List.of()), resource, action, comesFrom);
         if (single != null && single.entry.policy() == AclEntry.Policy.CUSTOM) {
             return single.entry;
         }
-        Rule wider = first(prefixed, resource, actions, comesFrom);
+        Rule wider = first(prefixed, resource, action, comesFrom);
         if (wider != null && (single == null || wider.entry.policy() == AclEntry.Policy.CUSTOM)) {
             return wider.entry;
         }
         return single == null ? null : single.entry;
     }
 
-    /** As {@link #decide}, but a prefix is allowed only if every name within it is. */
-    @Nullable
-    AclEntry decideAll(AclResource resource, Set<AclAction> actions, Predicate<AddressList> comesFrom) {
-        AclEntry general = decide(resource, actions, comesFrom);
+    private @Nullable AclEntry decideAll(AclResource resource, AclAction action, Predicate<AddressList> comesFrom) {
+        AclEntry general = decide(resource, action, comesFrom);
         if (general == null || !general.allow() || !resource.prefix()) {
             return general;
         }
         for (AclEntry entry : entries) {
             if (!entry.allow() && resource.contains(entry.resource())) {
-                AclEntry within = decide(entry.resource(), actions, comesFrom);
+                AclEntry within = decide(entry.resource(), action, comesFrom);
                 if (within != null && !within.allow()) {
                     return within;
                 }
@@ -108,15 +129,15 @@ public final class Rights {
                 : other.actions();
         return !other.allow()
                 || actions.stream().allMatch(action -> {
-                    AclEntry own = decideAll(other.resource(), Set.of(action), addresses -> false);
+                    AclEntry own = decideAll(other.resource(), action, addresses -> false);
                     return own != null && own.allow();
                 });
     }
 
     private static @Nullable Rule first(
-            List<Rule> rules, AclResource resource, Set<AclAction> actions, Predicate<AddressList> comesFrom) {
+            List<Rule> rules, AclResource resource, AclAction action, Predicate<AddressList> comesFrom) {
         for (Rule rule : rules) {
-            if (rule.entry.resource().contains(resource) && rule.appliesTo(actions, comesFrom)) {
+            if (rule.entry.resource().contains(resource) && rule.appliesTo(action, comesFrom)) {
                 return rule;
             }
         }

@@ -1,12 +1,15 @@
 package io.pharos.broker.access.internal;
 
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.state.internal.ChangeLog;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
@@ -80,6 +83,7 @@ final class UserChanges {
             return;
         }
         checkManager(exchange, after, ResponseCode.SYSTEM_ERROR);
+        checkNotHidden(name, before == null ? after : null, exchange);
         checkRemaining(before, after);
         store(name, before, after);
         List<AclEntry> old = before == null ? List.of() : before.entries();
@@ -123,6 +127,38 @@ final class UserChanges {
                                 + "], because it lacks that right itself; ask a super user");
             }
         }
+    }
+
+    /**
+     * Refuses a change that would have no effect, because an account in a file has the user's name. An import may
+     * create the user with that account's secret.
+     *
+     * @param created null unless the user is new
+     */
+    private void checkNotHidden(String name, @Nullable StoredUser created, Exchange exchange) {
+        Account hiding = accounts.inFiles(name);
+        if (hiding == null || (created != null && isImportOf(hiding, created, exchange))) {
+            return;
+        }
+        throw new RequestFailed(
+                ResponseCode.NO_PERMISSION,
+                "the change would have no effect, because " + name + " is also "
+                        + (hiding.source().equals(AccessKeys.PLAIN_ACL.name())
+                                ? "an account in an ACL 1.0 file; change or remove it there"
+                                : "a credential in innerClientAuthenticationCredentials or credentialsFile; change"
+                                        + " it there on every server, or give that credential another name"));
+    }
+
+    /** A normal user must not learn whether it has guessed the secret. */
+    private boolean isImportOf(Account hiding, StoredUser created, Exchange exchange) {
+        Account manager = access.accountOf(exchange);
+        Credential secret =
+                created.toAccount(UserDetails.STORED, accounts.keyFile()).secret();
+        Credential hidingSecret = hiding.secret();
+        return (!access.isEnabled() || (manager != null && manager.isSuper()))
+                && secret != null
+                && hidingSecret != null
+                && hidingSecret.matches(secret);
     }
 
     private void checkRemaining(@Nullable StoredUser before, @Nullable StoredUser after) {

@@ -16,7 +16,9 @@ import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -93,7 +95,24 @@ final class UserHandlers {
         return Reply.OK;
     }
 
+    /** Refuses entries that would be stored without an effect, or not at all. */
+    private static void checkEntries(List<AclEntry> entries) {
+        Map<List<Object>, AclEntry> seen = new HashMap<>();
+        for (AclEntry entry : entries) {
+            try {
+                AclEntry other = seen.put(List.of(entry.policy(), entry.resource()), entry.requireEffective());
+                if (other != null && !other.equals(entry)) {
+                    throw new IllegalArgumentException(
+                            "a user has one entry for " + entry.resource() + ", and the request has two; send one");
+                }
+            } catch (IllegalArgumentException invalid) {
+                throw new RequestFailed(ResponseCode.INVALID_PARAMETER, String.valueOf(invalid.getMessage()));
+            }
+        }
+    }
+
     private Reply putAcl(PutAcl request, Exchange exchange) {
+        checkEntries(request.acl().entries());
         changes.update(
                 "acl",
                 request.acl().user(),

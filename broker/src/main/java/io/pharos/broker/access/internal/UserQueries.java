@@ -1,6 +1,7 @@
 package io.pharos.broker.access.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.failover.internal.RelayedConnection;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
@@ -11,6 +12,7 @@ import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.ListAcls;
@@ -19,6 +21,7 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
@@ -33,7 +36,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that show users, their entries and decisions. No response has a secret. */
+/** The requests that show users, their entries and decisions. Only a server's credential can get a secret. */
 final class UserQueries {
     private static final int PAGE_USERS = 1_000;
     private static final int PAGE_ENTRIES = 10_000;
@@ -53,12 +56,13 @@ final class UserQueries {
     }
 
     void enter(RequestTable.Builder table, Executor admin) {
-        table.on(admin, UserRequest.GET, Handler.answering((request, exchange) -> user(request.name())))
+        table.on(admin, UserRequest.GET, Handler.answering((request, exchange) -> user(request.name(), exchange)))
                 .on(admin, UserRequest.LIST, Handler.answering((request, exchange) -> users(request.name())))
                 .on(admin, GetAcl.SPEC, Handler.answering((request, exchange) -> acl(request.user())))
                 .on(admin, ListAcls.SPEC, Handler.answering((request, exchange) -> acls(request)))
                 .on(admin, ListUsers.SPEC, Handler.answering(this::page))
                 .on(admin, CheckAccess.SPEC, Handler.answering(this::check))
+                .onEventLoop(AuthorizeChange.SPEC, Handler.answering(this::authorize))
                 .on(
                         admin,
                         ListDenials.SPEC,
@@ -73,9 +77,18 @@ final class UserQueries {
         return accounts.users().map(UserTable.Row::account).sorted(Comparator.comparing(Account::name));
     }
 
-    private Reply user(String name) {
+    /** Apache RocketMQ's proxy verifies signatures itself, with the secret in this response. */
+    private Reply user(String name, Exchange exchange) {
         UserTable.Row row = accounts.user(name);
-        return row == null ? Reply.OK : Reply.ok(info(row.account()).encode());
+        if (row == null) {
+            return Reply.OK;
+        }
+        Account caller = access.isEnabled() ? access.accountOf(exchange) : null;
+        StoredUser user = row.user();
+        String secret = caller != null && caller.kind() == Account.Kind.SERVER
+                ? user.secret().reveal(name, accounts.keyFile())
+                : null;
+        return Reply.ok(new UserInfo(name, secret, user.superUser(), user.enabled()).encode());
     }
 
     private Reply users(String filter) {
@@ -139,6 +152,28 @@ final class UserQueries {
                 account.secrets(clock).size() > 1 ? account.previousUntil() : 0,
                 cipher == null || secret == null ? null : cipher.check(secret),
                 sealed && row != null ? transfer.seal(row.user(), cipher) : null);
+    }
+
+    /** Report-only mode does not apply, because the name server's own setting asks for the check. */
+    private Reply authorize(AuthorizeChange request, Exchange exchange) {
+        if (!access.isEnabled()) {
+            throw new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, "this broker has no access control");
+        }
+        Connection operator =
+                new RelayedConnection(exchange.connection(), request.signed().peer(), Set.of(), false);
+        Authenticator.Result result =
+                access.authenticator.authenticate(operator, request.signed().command());
+        Account account = result.account();
+        Set<AclAction> action = Set.of(request.topic() == null ? AclAction.UPDATE : AclAction.DELETE);
+        Resource resource = request.topic() == null ? Resource.CLUSTER : Resource.topic(request.topic());
+        Denial denial = account == null
+                ? result.denial()
+                : access.evaluator.deny(
+                        account, access.needs.of(List.of(resource), action, action), Plane.OPERATOR, operator);
+        if (denial != null) {
+            throw access.refuse(denial, operator);
+        }
+        return Reply.OK;
     }
 
     private Reply check(CheckAccess request, Exchange exchange) {

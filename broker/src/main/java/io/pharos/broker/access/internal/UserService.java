@@ -9,6 +9,7 @@ import io.pharos.server.AccessSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Plane;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
@@ -61,6 +62,16 @@ public final class UserService {
             throw new IOException("the users' secrets in this store are encrypted; set userKeyFile to the file that the"
                     + " group's other replicas have");
         }
+    }
+
+    /** The users that cannot sign as themselves, because an account in a file has their name. */
+    public List<String> hiddenUsers() {
+        return access.accounts
+                .users()
+                .map(row -> row.user().name())
+                .filter(name -> access.accounts.inFiles(name) != null)
+                .sorted()
+                .toList();
     }
 
     public Map<String, String> runtimeInfo() {

@@ -49,8 +49,11 @@ public final class AccessKeys {
             "authenticationWhitelist", "", Use.PLACE, "Request codes that need no signature, separated by commas.");
     public static final ConfigKey<String> UNAUTHORIZED =
             text("authorizationWhitelist", "", Use.PLACE, "Request codes that need no right, separated by commas.");
-    public static final ConfigKey<Boolean> PLAIN_ACL =
-            flag("aclEnable", false, Use.PLACE, "Enforces the accounts in ACL 1.0 files.");
+    public static final ConfigKey<Boolean> PLAIN_ACL = flag(
+            "aclEnable",
+            false,
+            Use.PLACE,
+            "Enforces the accounts in ACL 1.0 files, unless authenticationEnabled is on.");
     public static final ConfigKey<String> PLAIN_ACL_FILE = path(
             "aclFile",
             "",
@@ -107,6 +110,16 @@ public final class AccessKeys {
         return config.get(ServerKeys.AUTHENTICATION) || config.get(PLAIN_ACL);
     }
 
+    /** Whether the accounts of ACL 1.0 files can sign. Beside ACL 2.0, the key is a leftover that Apache RocketMQ ignores. */
+    public static boolean usesPlainAcl(Settings config) {
+        return config.get(PLAIN_ACL) && !config.get(ServerKeys.AUTHENTICATION);
+    }
+
+    /** The names of the keys whose value is a class. */
+    public static List<String> classKeys() {
+        return CLASSES.keySet().stream().map(ConfigKey::name).toList();
+    }
+
     public static SecretKeys.@Nullable Pair firstUser(Settings config) {
         return SecretKeys.read(config, FIRST_USER, "username", "password");
     }
@@ -153,7 +166,7 @@ public final class AccessKeys {
         }
         if (config.get(ReplicationKeys.CONTROLLER_MODE)
                 && !SecretKeys.signsAsServer(config)
-                && !config.get(ADDRESS_BYPASS)) {
+                && !(usesPlainAcl(config) && config.get(ADDRESS_BYPASS))) {
             problems.add("with access control, only a server's credential may replicate; give all servers the same"
                     + " innerClientAuthenticationCredentials");
         }
@@ -165,6 +178,10 @@ public final class AccessKeys {
         List<String> remarks = new ArrayList<>();
         if (config.get(REPORT_ONLY) && !authenticates(config)) {
             remarks.add("accessReportOnly=true reports nothing without authenticationEnabled or aclEnable");
+        }
+        if (config.get(PLAIN_ACL) && !usesPlainAcl(config)) {
+            remarks.add("aclEnable=true has no effect beside authenticationEnabled=true, so the accounts of ACL 1.0"
+                    + " files cannot sign; to keep them, set migrateAuthFromV1Enabled=true or run 'pharos acl import'");
         }
         for (ConfigKey<String> whitelist : List.of(UNAUTHENTICATED, UNAUTHORIZED)) {
             words(config, whitelist)

@@ -29,6 +29,11 @@ public final class SecretKeys {
         }
     }
 
+    /** Whether a name server, and its controller, require signatures on the broker plane. */
+    public static boolean admitsOnlyServers(Settings config) {
+        return config.get(ServerKeys.BROKER_SIGNED) || config.get(ServerKeys.AUTHENTICATION);
+    }
+
     /** Whether the server signs its requests to other servers. */
     public static boolean signsAsServer(Settings config) {
         return !config.get(ServerKeys.PEER_ACCESS_KEY).isEmpty()

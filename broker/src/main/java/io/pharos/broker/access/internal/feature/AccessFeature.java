@@ -16,9 +16,11 @@ import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.protocol.internal.access.DeleteAcl;
 import io.pharos.protocol.internal.access.GetAcl;
@@ -35,6 +37,7 @@ import io.pharos.server.AccessSetup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +74,8 @@ public final class AccessFeature implements Feature {
         this.storage = storage;
         this.access = access;
         access.knowGroupsBy(groups::contains);
+        access.knowEmptinessBy(
+                () -> !storage.role().isMaster() && storage.store().logEnd() == 0);
         users = new UserService(access, setup, storage.state(), context.memory(), context.clock());
         checks = new RequestChecks(access, context.config().get(), storage.store(), lookups);
     }
@@ -99,7 +104,12 @@ public final class AccessFeature implements Feature {
                         ListDenials.SPEC)
                 .map(RequestDescriptor::query);
         users.enter(
-                broker.requests(Stream.concat(changes, queries).toArray(RequestDescriptor<?>[]::new)),
+                broker.requests(Stream.of(
+                                changes,
+                                queries,
+                                Stream.of(RequestDescriptor.replica(AuthorizeChange.SPEC, Action.GET)))
+                        .<RequestDescriptor<?>>flatMap(each -> each)
+                        .toArray(RequestDescriptor<?>[]::new)),
                 broker.pool(Pool.ADMIN));
         broker.runtimeInfo(users::runtimeInfo);
         broker.metrics(metrics -> users.show(metrics.server()));
@@ -107,6 +117,7 @@ public final class AccessFeature implements Feature {
         AccessKeys.remarks(context.config().get()).forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
         if (access.isEnabled()) {
             warnOfApacheUsers();
+            broker.onStart(this::warnOfHiddenUsers);
             broker.authentication((descriptor, plane) -> {
                 descriptors.put(descriptor.spec().code(), descriptor);
                 return checks.gate(descriptor, plane);
@@ -122,6 +133,15 @@ public final class AccessFeature implements Feature {
             LOG.warn(
                     "the users of Apache RocketMQ are not read from its store, copy them with 'pharos acl import' directory=[{}]",
                     directory);
+        }
+    }
+
+    private void warnOfHiddenUsers() {
+        List<String> hidden = users.hiddenUsers();
+        if (!hidden.isEmpty()) {
+            LOG.warn(
+                    "a credential or ACL 1.0 account has the name of a user, so that user's own secret and rights do not apply users=[{}]",
+                    Quoted.bounded(String.join(",", hidden)));
         }
     }
 

@@ -6,12 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Translates the address patterns of ACL 1.0, such as {@code 10.0.0.{1,2}}, {@code 10.0.1-5.*} and {@code a,b}. */
 final class AddressPattern {
     private static final Pattern SET = Pattern.compile("(.*[.:])\\{([^{}]*)}");
     private static final Pattern RANGE = Pattern.compile("(.*[.:])(\\p{XDigit}{1,4})-(\\p{XDigit}{1,4})((?:[.:]\\*)*)");
+
+    private static final Pattern OCTET = Pattern.compile("\\*|(\\d{1,3})(?:-(\\d{1,3}))?");
+    private static final int MAX_NETWORKS = 4_096;
 
     private AddressPattern() {}
 
@@ -38,6 +42,11 @@ final class AddressPattern {
         if (pattern.isEmpty()) {
             return List.of();
         }
+        if (pattern.contains(";")) {
+            return Stream.of(pattern.split(";", -1))
+                    .flatMap(each -> expand(each.strip()).stream())
+                    .toList();
+        }
         if (pattern.matches("\\*([.:]\\*)*")) {
             return List.of("0.0.0.0/0", "::/0");
         }
@@ -49,14 +58,57 @@ final class AddressPattern {
         }
         if (pattern.contains(",")) {
             return Stream.of(pattern.split(",", -1))
-                    .map(address -> network(address.strip(), 0))
+                    .flatMap(each -> expand(each.strip()).stream())
                     .toList();
         }
+        return pattern.contains(":") ? expandLast(pattern, 16) : expandVersion4(pattern);
+    }
+
+    /** Any octet may be a range or a star. As in Apache RocketMQ, octets after one of those may be left out. */
+    private static List<String> expandVersion4(String pattern) {
+        List<String> octets = new ArrayList<>(List.of(pattern.split("\\.", -1)));
+        while (octets.size() < 4 && pattern.matches(".*[*-].*")) {
+            octets.add("*");
+        }
+        int last = octets.size() - 1;
+        while (last > 0 && octets.get(last).equals("*")) {
+            last--;
+        }
+        List<String> heads = List.of("");
+        for (String octet : octets.subList(0, last)) {
+            heads = heads.stream()
+                    .flatMap(head -> values(octet).mapToObj(value -> head + value + "."))
+                    .limit(MAX_NETWORKS + 1)
+                    .toList();
+        }
+        if (octets.size() != 4 || heads.size() > MAX_NETWORKS) {
+            throw new IllegalArgumentException("invalid or too wide");
+        }
+        String tail = String.join(".", octets.subList(last, 4));
+        return heads.stream()
+                .flatMap(head -> expandLast(head + tail, 10).stream())
+                .toList();
+    }
+
+    private static IntStream values(String octet) {
+        Matcher range = OCTET.matcher(octet);
+        if (!range.matches()) {
+            throw new IllegalArgumentException("invalid octet");
+        }
+        int first = range.group(1) == null ? 0 : Integer.parseInt(range.group(1));
+        int last = range.group(1) == null ? 255 : range.group(2) == null ? first : Integer.parseInt(range.group(2));
+        if (first > last) {
+            throw new IllegalArgumentException("invalid range");
+        }
+        return IntStream.rangeClosed(first, last);
+    }
+
+    /** Only the last part before the final stars may be a range. */
+    private static List<String> expandLast(String pattern, int radix) {
         Matcher range = RANGE.matcher(pattern);
         if (!range.matches()) {
             return List.of(network(pattern, 0));
         }
-        int radix = pattern.contains(":") ? 16 : 10;
         int last = Integer.parseInt(range.group(3), radix);
         List<String> networks = new ArrayList<>();
         for (int first = Integer.parseInt(range.group(2), radix), size; first <= last; first += size) {

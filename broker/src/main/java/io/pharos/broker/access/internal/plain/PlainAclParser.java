@@ -5,6 +5,7 @@ import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.server.internal.TextFiles;
+import io.pharos.server.internal.YamlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,9 @@ final class PlainAclParser {
             "topicPerms",
             "groupPerms");
 
+    private static final Set<String> LISTS = Set.of("accounts", "topicPerms", "groupPerms");
+    private static final String MERGE = "<<";
+
     private final Map<String, UserDetails> users = new LinkedHashMap<>();
     private final List<String> everybody = new ArrayList<>();
     private final Map<String, AddressList> addresses = new HashMap<>();
@@ -61,15 +65,17 @@ final class PlainAclParser {
             }
             LoadSettings settings =
                     LoadSettings.builder().setCodePointLimit(MAX_BYTES).build();
-            root = new Compose(settings).composeString(TextFiles.read(file));
+            root = new Compose(settings).composeString(YamlText.clean(TextFiles.read(file)));
         } catch (IOException failure) {
             throw new IOException("ACL file " + file + " cannot be read: " + failure, failure);
+        } catch (IllegalArgumentException control) {
+            throw new IOException("ACL file " + file + ", " + control.getMessage(), control);
         } catch (MarkedYamlEngineException syntax) {
             // The library's message quotes the file, which has secrets.
             throw new IOException(at(syntax.getProblemMark()) + describe(String.valueOf(syntax.getProblem())));
         } catch (YamlEngineException unusable) {
             throw new IOException(
-                    at(Optional.empty()) + "it is not YAML; remove control characters and repeated aliases");
+                    at(Optional.empty()) + "it is not YAML; remove unusual characters and repeated aliases");
         }
         if (root.isPresent()) {
             Map<String, Node> members = members(root.get(), FILE_KEYS);
@@ -129,16 +135,14 @@ final class PlainAclParser {
 
     private void addRights(PlainRights rights, AclResource.Type type, @Nullable Node fallback, @Nullable Node entries)
             throws IOException {
-        boolean unused = parse(fallback, word -> {
-            rights.setDefault(type, word);
-            return true;
-        });
+        warn(fallback, parse(fallback, word -> rights.setDefault(type, word)));
         for (Node entry : list(entries)) {
-            if (!parse(entry, text -> rights.add(type, text))) {
-                warnings.add(
-                        at(entry.getStartMark()) + "the entry matches nothing, because ACL 1.0 has only exact names");
-            }
+            warn(entry, parse(entry, text -> rights.add(type, text)));
         }
+    }
+
+    private void warn(@Nullable Node node, Optional<String> warning) {
+        warning.ifPresent(text -> warnings.add(at(Objects.requireNonNull(node).getStartMark()) + text));
     }
 
     private static boolean flag(String word) {
@@ -168,18 +172,37 @@ final class PlainAclParser {
         Map<String, Node> members = new HashMap<>();
         for (NodeTuple member : mapping.getValue()) {
             String key = text(member.getKeyNode());
-            if (key.equals("<<") && member.getValueNode() instanceof MappingNode shared && !shared.isRecursive()) {
-                members(shared, known).forEach(members::putIfAbsent);
-            } else if (known.contains(key)) {
-                members.put(key, member.getValueNode());
-            } else {
-                String hint = NearestName.of(key, known)
-                        .map(nearest -> ", did you mean " + nearest + "?")
-                        .orElse("");
-                warnings.add(at(member.getKeyNode().getStartMark()) + "unknown key ignored" + hint);
+            if (!known.contains(key) && !key.equals(MERGE)) {
+                skipUnknown(member.getKeyNode(), key, known);
+            } else if (members.put(key, member.getValueNode()) != null) {
+                throw invalid(
+                        member.getKeyNode(),
+                        key + " appears twice; remove one, or start a new account with a dash and a space");
+            }
+        }
+        Node merged = members.remove(MERGE);
+        if (merged != null) {
+            for (Node source : merged instanceof SequenceNode list ? list.getValue() : List.of(merged)) {
+                if (source.isRecursive()) {
+                    throw invalid(source, "a mapping cannot be merged into itself");
+                }
+                members(source, known).forEach(members::putIfAbsent);
             }
         }
         return members;
+    }
+
+    /** A key that was meant to list permissions or accounts is refused, because a DENY would be lost with it. */
+    private void skipUnknown(Node node, String key, Set<String> known) throws IOException {
+        if (ACCOUNT_KEYS.contains(key) || key.equals("accounts")) {
+            throw invalid(node, key + " does not belong here; check its indentation");
+        }
+        Optional<String> nearest = NearestName.of(key, known);
+        String hint = nearest.map(meant -> ", did you mean " + meant + "?").orElse("");
+        if (NearestName.of(key, LISTS, 2).filter(known::contains).isPresent()) {
+            throw invalid(node, "unknown key" + hint);
+        }
+        warnings.add(at(node.getStartMark()) + "unknown key ignored" + hint);
     }
 
     private List<Node> list(@Nullable Node node) throws IOException {

@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Collects the permissions of one ACL 1.0 account, and expresses them as entries. Not thread-safe. */
@@ -27,7 +28,7 @@ final class PlainRights {
     private static Set<AclAction> parse(String word) {
         Set<AclAction> actions = EnumSet.noneOf(AclAction.class);
         switch (word.strip()) {
-            case "", "DENY" -> {}
+            case "", "DENY", "ANY" -> {}
             case "PUB" -> actions.add(AclAction.PUB);
             case "SUB" -> actions.addAll(SUB);
             case "PUB|SUB", "SUB|PUB" -> {
@@ -41,12 +42,22 @@ final class PlainRights {
         return actions;
     }
 
-    void setDefault(AclResource.Type type, String word) {
-        defaults.put(type, parse(word));
+    /** Apache RocketMQ's manual lists ANY, but its brokers read that word as DENY. */
+    private static Optional<String> warningFor(String word) {
+        return word.strip().equals("ANY")
+                ? Optional.of("ANY allows nothing, as in Apache RocketMQ; write PUB|SUB to allow both")
+                : Optional.empty();
     }
 
-    /** Adds {@code name=PERMISSION}. Returns false if no topic or group can have the name, so that it matches nothing. */
-    boolean add(AclResource.Type type, String entry) {
+    /** Returns a warning if the word does not mean what it seems to. */
+    Optional<String> setDefault(AclResource.Type type, String word) {
+        defaults.put(type, parse(word));
+        return warningFor(word);
+    }
+
+    /** Adds {@code name=PERMISSION}. Returns a warning if the entry does not mean what it seems to. */
+    Optional<String> add(AclResource.Type type, String entry) {
+
         String[] parts = entry.split("=", -1);
         if (parts.length != 2 || parts[0].isBlank() || parts[1].isBlank()) {
             throw new IllegalArgumentException("[" + Quoted.bounded(entry) + "] must have the form name=PUB|SUB");
@@ -55,11 +66,14 @@ final class PlainRights {
         String name = parts[0].strip();
         boolean retry = type == AclResource.Type.TOPIC && name.startsWith(Names.RETRY);
         String own = retry ? name.substring(Names.RETRY.length()) : name;
-        if (!own.matches("[^*,\\p{Cc}]{1,255}")) {
-            return false;
+        if (!own.matches("[^*,\\s\\p{Cc}]{1,255}")) {
+            return Optional.of("the entry matches nothing, because ACL 1.0 has only exact names");
         }
-        named.put(AclResource.of(retry ? AclResource.Type.GROUP : type, own), actions);
-        return true;
+        Set<AclAction> before = named.put(AclResource.of(retry ? AclResource.Type.GROUP : type, own), actions);
+        return before == null || before.equals(actions)
+                ? warningFor(parts[1])
+                : Optional.of(
+                        "the entry replaces an earlier one for " + Quoted.bounded(own) + ", as in Apache RocketMQ");
     }
 
     /** In Apache RocketMQ 4.9, an administrator with a list entry is bound by its lists and defaults. */

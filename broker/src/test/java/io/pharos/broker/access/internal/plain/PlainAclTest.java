@@ -11,6 +11,7 @@ import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.remoting.access.AddressList;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,6 +73,41 @@ class PlainAclTest {
     }
 
     @Test
+    void listOfMappingsIsMergedAndTheFirstWins() throws IOException {
+        PlainAcl acl = read("a: &a {topicPerms: [secret=DENY]}\nb: &b {topicPerms: [], defaultTopicPerm: PUB}\n"
+                + ACCOUNT + "  <<: [*a, *b]\n");
+
+        assertThat(acl.users().get(0).entries())
+                .extracting(AclEntry::toString)
+                .contains("Deny All on Topic:secret by default", "Allow Pub on Topic:* by default");
+    }
+
+    @Test
+    void anyAllowsNothingAndAReplacedEntryIsReported() throws IOException {
+        PlainAcl acl = read(ACCOUNT + "  defaultTopicPerm: ANY\n  groupPerms: [g=DENY, g=SUB]\n");
+
+        assertThat(acl.users().get(0).entries())
+                .noneMatch(entry -> entry.resource().type() == AclResource.Type.TOPIC);
+        assertThat(String.join("\n", acl.warnings()))
+                .contains("line 4: ANY allows nothing", "line 5: the entry replaces");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "windows-1252, \u201Cshop\u201D \u2013 \u20AC\u2026",
+        "Shift_JIS, \u6CE8\u6587\u3067\u3059",
+        "GBK, \u8A02\u55AE\u8A2D\u5B9A"
+    })
+    void commentsMayHaveAnyEncoding(String charset, String comment) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("plain_acl.yml"),
+                "# " + comment + "\n" + ACCOUNT + "  admin: true # " + comment + "\n",
+                Charset.forName(charset));
+
+        assertThat(PlainAcl.read(List.of(file)).users().get(0).user().isSuper()).isTrue();
+    }
+
+    @Test
     void starInANameIsNoPrefix() throws IOException {
         PlainAcl acl = read(ACCOUNT + "  topicPerms:\n  - shop*=PUB\n");
         assertThat(acl.users().get(0).entries())
@@ -96,7 +132,12 @@ class PlainAclTest {
                 "'  admin: maybe' # line 4: admin must be true or false",
                 "'  whiteRemoteAddress: 10.0.0.0/8' # line 4: [10.0.0.0/8] is not an address pattern",
                 "'  secretKey: *hunter2' # line 4: a value that starts with *",
-                "'  secretKey: short' # line 4: an account needs the key secretKey",
+                "'- {accessKey: account2, secretKey: short}' # line 4: an account needs the key secretKey",
+                "'  accessKey: forgotten-dash' # line 4: accessKey appears twice",
+                "'accounts: []' # line 4: accounts appears twice",
+                "'  topicPerm: [a=DENY]' # line 4: unknown key, did you mean topicPerms?",
+                "'topicPerms: [a=DENY]' # line 4: topicPerms does not belong here",
+                "'  admin: tr\2ue' # line 4: the line has a control character",
                 "'  secretKey: hunter2: x' # line 4: YAML syntax error",
                 "'\tadmin: true' # line 4: YAML"
             })
@@ -115,6 +156,10 @@ class PlainAclTest {
                 "10.0.0.{1, 20} # 10.0.0.1 10.0.0.20 # 10.0.0.2",
                 "10.0.0.3-9 # 10.0.0.3 10.0.0.4 10.0.0.8 10.0.0.9 # 10.0.0.2 10.0.0.10",
                 "10.0.0-2.* # 10.0.0.0 10.0.2.255 # 10.0.3.0",
+                "10.1.100-200.10-20 # 10.1.100.10 10.1.200.20 # 10.1.99.10 10.1.150.21",
+                "10.1.6.*;10.2.*.* # 10.1.6.1 10.2.3.4 # 10.1.7.1",
+                "10.1.* # 10.1.2.3 # 10.2.0.1",
+                "10.1.*.7 # 10.1.2.7 # 10.1.2.8",
                 "10.1.*.* # 10.1.200.3 # 10.10.0.1",
                 "1050::5:600:300c:1-2a # 1050::5:600:300c:2a # 1050::5:600:300c:2b",
                 "1050::5:600:*:* # 1050::5:600:1:2 # 1050::5:601:1:2"

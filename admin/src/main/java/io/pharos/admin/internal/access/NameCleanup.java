@@ -1,0 +1,103 @@
+package io.pharos.admin.internal.access;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Discovery;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AclResource;
+import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.quota.DeleteQuota;
+import io.pharos.protocol.internal.quota.QuotaSubject;
+import io.pharos.protocol.route.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Removes what a later topic or group would inherit from a deleted one: the entries that allow its name, and its quota. */
+public final class NameCleanup {
+    private final Discovery discovery;
+    private final Scope scope;
+    private final Set<AclResource> resources;
+    private final @Nullable QuotaSubject quota;
+
+    private NameCleanup(
+            AdminClient client, @Nullable String cluster, Set<AclResource> resources, @Nullable QuotaSubject quota) {
+        discovery = new Discovery(client);
+        scope = new Scope(cluster, List.of());
+        this.resources = resources;
+        this.quota = quota;
+    }
+
+    public static NameCleanup ofTopic(AdminClient client, String cluster, String topic) {
+        return new NameCleanup(
+                client, cluster, Set.of(AclResource.of(AclResource.Type.TOPIC, topic)), QuotaSubject.topic(topic));
+    }
+
+    public static NameCleanup ofGroup(AdminClient client, @Nullable String cluster, String group) {
+        return new NameCleanup(
+                client,
+                cluster,
+                Set.of(
+                        AclResource.of(AclResource.Type.GROUP, group),
+                        AclResource.of(AclResource.Type.TOPIC, Names.DEAD_LETTERS + group)),
+                null);
+    }
+
+    /** Runs after a deletion, unless that has failed. Returns its outcomes, and one for each group that had leftovers. */
+    public List<Outcome> after(List<Outcome> deletion) {
+        List<Outcome> outcomes = new ArrayList<>(deletion);
+        if (deletion.stream().allMatch(Outcome::ok)) {
+            Partial<Map<BrokerClient, List<String>>> removed = discovery.query(scope, this::remove);
+            removed.value().forEach((broker, details) -> {
+                if (!details.isEmpty()) {
+                    outcomes.add(new Outcome(broker.name(), true, String.join("; ", details)));
+                }
+            });
+            outcomes.addAll(removed.failures());
+        }
+        return outcomes;
+    }
+
+    /** Entries that deny stay, because a wider entry would otherwise allow the name. */
+    private List<String> remove(BrokerClient broker) {
+        List<String> details = new ArrayList<>();
+        try {
+            for (UserDetails user : BrokerUsers.of(broker).list()) {
+                for (AclEntry entry : user.entries()) {
+                    if (entry.allow() && resources.contains(entry.resource())) {
+                        details.add(revoke(broker, user, entry));
+                    }
+                }
+            }
+            if (quota != null
+                    && QuotaAdmin.read(broker).orElse(List.of()).stream()
+                            .anyMatch(each -> each.subject().equals(quota))) {
+                broker.call(new DeleteQuota(quota, Set.of()));
+                details.add("removed the quota");
+            }
+        } catch (AdminException refused) {
+            if (!refused.hasCode(ResponseCode.NO_PERMISSION)) {
+                throw refused;
+            }
+            details.add("rights and quotas for the name may remain; ask a super user to check 'pharos acl list'");
+        }
+        return details;
+    }
+
+    private static String revoke(BrokerClient broker, UserDetails user, AclEntry entry) {
+        if (!BrokerUsers.isUser(user)) {
+            return user.name() + " keeps " + entry + " until it is removed from the ACL 1.0 file";
+        }
+        broker.call(new DeleteAcl(user.name(), entry.policy(), entry.resource()));
+        return "removed " + entry + " from " + user.name();
+    }
+}

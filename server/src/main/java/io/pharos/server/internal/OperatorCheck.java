@@ -1,0 +1,139 @@
+package io.pharos.server.internal;
+
+import io.pharos.protocol.auth.Signatures;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.access.AuthorizeChange;
+import io.pharos.protocol.internal.replication.RelayRequest;
+import io.pharos.protocol.route.BrokerData;
+import io.pharos.remoting.Exchange;
+import io.pharos.remoting.Handler;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requires a right for changes at a name server or controller with {@code authenticationEnabled}. These servers have no
+ * users, so the brokers decide. Thread-safe; never blocks.
+ */
+public final class OperatorCheck {
+    /** Lets every request pass. */
+    public static final OperatorCheck NONE = new OperatorCheck(null, List::of);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_BROKERS_PER_CLUSTER = 16;
+
+    private final @Nullable Peers peers;
+    private final Supplier<List<BrokerData>> groups;
+
+    /**
+     * What a change concerns. If that is not one cluster, every cluster must allow it.
+     *
+     * @param deletedTopic needs Delete on that topic instead of Update on the cluster
+     */
+    public record Target(
+            @Nullable String cluster,
+            @Nullable String broker,
+            @Nullable String deletedTopic) {
+        public static final Target EVERYTHING = new Target(null, null, null);
+
+        public static Target ofBroker(@Nullable String name) {
+            return new Target(null, name, null);
+        }
+    }
+
+    /** {@code peers} signs with the server's credential; null turns the check off. */
+    public OperatorCheck(@Nullable Peers peers, Supplier<List<BrokerData>> groups) {
+        this.peers = peers;
+        this.groups = groups;
+    }
+
+    /** Puts the check before a handler. After a broker's decision, the handler runs on the executor. */
+    public <Q extends Request> Handler<Q> before(Executor executor, Function<Q, Target> target, Handler<Q> handler) {
+        Peers brokers = peers;
+        if (brokers == null) {
+            return handler;
+        }
+        return (request, exchange) -> {
+            // The gate has verified a credential of the operator plane.
+            if (exchange.credential() != null) {
+                return handler.handle(request, exchange);
+            }
+            String user = exchange.command().ext().get(Signatures.ACCESS_KEY);
+            if (user == null) {
+                throw new RequestFailed(
+                        ResponseCode.NO_PERMISSION,
+                        request.spec().name() + " refused: it is not signed, and this server has"
+                                + " authenticationEnabled=true; sign it as a user that may change the cluster");
+            }
+            Exchange verified = new Exchange(exchange.connection(), exchange.command(), user);
+            return authorize(brokers, target.apply(request), exchange)
+                    .thenComposeAsync(allowed -> handler.handle(request, verified), executor);
+        };
+    }
+
+    private CompletableFuture<Void> authorize(Peers brokers, Target target, Exchange exchange) {
+        AuthorizeChange question = new AuthorizeChange(
+                target.deletedTopic(),
+                new RelayRequest(0, exchange.connection().peer(), List.of(), exchange.command()));
+        Collection<List<BrokerData>> clusters = clustersOf(target);
+        if (clusters.isEmpty()) {
+            throw undecided("no broker is registered");
+        }
+        return CompletableFuture.allOf(clusters.stream()
+                .map(cluster -> askAny(brokers, cluster, question))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Collection<List<BrokerData>> clustersOf(Target target) {
+        List<BrokerData> all = groups.get();
+        String named = all.stream()
+                .filter(group -> group.brokerName().equals(target.broker()))
+                .map(BrokerData::cluster)
+                .findFirst()
+                .orElse(target.cluster());
+        Map<String, List<BrokerData>> clusters = all.stream().collect(Collectors.groupingBy(BrokerData::cluster));
+        List<BrokerData> one = named == null ? null : clusters.get(named);
+        return one == null ? clusters.values() : List.of(one);
+    }
+
+    /** One broker's consent suffices, because the others may be down or new. */
+    private static CompletableFuture<Void> askAny(Peers brokers, List<BrokerData> cluster, AuthorizeChange question) {
+        CompletableFuture<Void> allowed = new CompletableFuture<>();
+        AtomicReference<RequestFailed> refusal =
+                new AtomicReference<>(undecided("no broker responded with a decision"));
+        CompletableFuture<?>[] responses = cluster.stream()
+                .flatMap(group -> group.addresses().entrySet().stream())
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_BROKERS_PER_CLUSTER)
+                .map(replica -> brokers.call(replica.getValue(), question, TIMEOUT)
+                        .thenAccept(response -> {
+                            if (response.code() == ResponseCode.SUCCESS) {
+                                allowed.complete(null);
+                            } else if (response.code() == ResponseCode.NO_PERMISSION) {
+                                refusal.set(new RequestFailed(response.code(), String.valueOf(response.remark())));
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(responses)
+                .whenComplete((done, failure) -> allowed.completeExceptionally(Objects.requireNonNull(refusal.get())));
+        return allowed;
+    }
+
+    private static RequestFailed undecided(String cause) {
+        return new RequestFailed(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "the user's rights cannot be checked, because " + cause + "; start or upgrade a broker, or sign with"
+                        + " the servers' credential or one of this server's credentialsFile");
+    }
+}
