@@ -7,12 +7,15 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class DedupFailoverTest {
     private static final String[] ALONE = {"minInSyncReplicas", "1"};
 

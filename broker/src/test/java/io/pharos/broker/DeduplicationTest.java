@@ -16,6 +16,7 @@ import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.MessageId;
@@ -257,9 +258,86 @@ class DeduplicationTest {
         rig.send("fits", "IDEMPOTENCY_KEY=" + "é".repeat(128));
 
         assertRefused(rig.trySend(TOPIC, "long", "IDEMPOTENCY_KEY=" + "é".repeat(129)), 13, "more than 256 bytes");
-        rig.send("a");
-        assertRefused(rig.trySend(TOPIC, "b", "UNIQ_KEY=a"), 13, "used for another body");
-        assertThat(rig.bodies(TOPIC)).containsExactly("fits", "a");
+        assertThat(rig.bodies(TOPIC)).containsExactly("fits");
+    }
+
+    @Test
+    void changedMessageWithAUsedUniqueKeyIsStored() throws Exception {
+        window("10m");
+        SendMessage.Answer first = rig.send("a", "TAGS=x");
+
+        rig.send("other body", "UNIQ_KEY=a", "TAGS=x");
+        rig.send("a", "TAGS=y");
+        rig.send("a", "TAGS=x", "KEYS=k");
+        rig.send("a", "TAGS=x", "attempt=2");
+        rig.send("a", "TAGS=x", "DELAY=18");
+
+        assertThat(rig.send("a", "TAGS=x", "traceparent=of another attempt")).isEqualTo(first);
+        rig.advance(Duration.ofHours(2));
+        rig.awaitBodies(TOPIC, "a", "other body", "a", "a", "a", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TAGS=x", "IDEMPOTENCY_KEY=order"})
+    void messageThatAListenerRequeuesIsStoredEachTime(String property) throws Exception {
+        window("10m");
+        rig.send("a", property);
+
+        rig.send("a", property, "MIN_OFFSET=0", "MAX_OFFSET=1");
+        rig.send("a", property, "MIN_OFFSET=0", "MAX_OFFSET=1");
+
+        assertThat(rig.bodies(TOPIC)).containsExactly("a", "a", "a");
+    }
+
+    @Test
+    void messageThatIsForwardedTwiceWithItsIdempotencyKeyIsStoredOnce() throws Exception {
+        window("10m");
+        SendMessage.Answer first = rig.send("a", "IDEMPOTENCY_KEY=order", "CONSUME_START_TIME=1");
+
+        assertThat(rig.send("a", "IDEMPOTENCY_KEY=order", "CONSUME_START_TIME=2"))
+                .isEqualTo(first);
+    }
+
+    @Test
+    void messageObjectIsRefusedInASecondQueueButItsRetryOverANewConnectionIsARepeat() throws Exception {
+        window("10m");
+        SendMessage.Answer first = rig.send("a", "WAIT=true");
+        SendMessage elsewhere = request(GROUP, 1, false, "UNIQ_KEY\1a\2WAIT\1true\2", UTF_8.encode("a"));
+
+        assertRefused(rig.ask(elsewhere), 13, "already stored in queue 0");
+        try (BrokerRig reconnected = new BrokerRig()) {
+            assertThat(SendMessage.Answer.from(
+                            reconnected.ask(rig.broker(), elsewhere).ext()))
+                    .isEqualTo(first);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {BodyCodec.ZLIB, BodyCodec.LZ4, BodyCodec.ZSTD})
+    void compressedRepeatOfABatchedMessageIsRecognized(int compression) throws Exception {
+        window("10m");
+        rig.ask(batch(0, List.of("a")));
+
+        for (String body : List.of("a", "b", "ab")) {
+            ByteBuffer compressed = ByteBuffer.wrap(BodyCodec.compress(compression, body.getBytes(UTF_8)));
+            Command response = rig.ask(new SendMessage(
+                    SendMessage.Form.SHORT,
+                    GROUP,
+                    TOPIC,
+                    "",
+                    4,
+                    1,
+                    compression,
+                    1,
+                    0,
+                    "UNIQ_KEY\1a\2WAIT\1true\2",
+                    0,
+                    false,
+                    null,
+                    false,
+                    compressed));
+            assertThat(SendMessage.Answer.from(response.ext()).queueId()).isEqualTo(body.equals("a") ? 0 : 1);
+        }
     }
 
     @Test

@@ -23,16 +23,14 @@ final class LiteRouting {
 
     /** A quick test that most messages fail. */
     static boolean mayApply(String properties) {
-        return properties.contains(LiteTopics.PROPERTY) || properties.contains("INNER_MULTI_");
+        return properties.contains(LiteTopics.PROPERTY) || properties.contains(LiteTopics.DISPATCH);
     }
 
     /** The message as it is to be stored. {@code isDeferred} is whether it is transactional or delayed. */
     Message apply(Message message, TopicConfig topic, boolean isDeferred) {
-        for (String reserved : List.of(LiteTopics.DISPATCH, LiteTopics.OFFSET)) {
-            if (MessageProperties.get(message.properties(), reserved) != null) {
-                throw Sending.illegal("only the broker sets the property " + reserved
-                        + "; to send to a lite topic, set " + LiteTopics.PROPERTY);
-            }
+        if (MessageProperties.get(message.properties(), LiteTopics.DISPATCH) != null) {
+            throw Sending.illegal("only the broker sets the property " + LiteTopics.DISPATCH
+                    + "; to send to a lite topic, set " + LiteTopics.PROPERTY);
         }
         String name = MessageProperties.get(message.properties(), LiteTopics.PROPERTY);
         LiteAdmission target = admission;

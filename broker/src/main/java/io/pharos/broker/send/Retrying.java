@@ -1,6 +1,8 @@
 package io.pharos.broker.send;
 
+import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.send.internal.StoreAnswers;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.SendBack;
@@ -116,7 +118,7 @@ public final class Retrying {
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
 
         RetryGroups.Retry retry = groups.of(request.group());
-        MessageRecord record = store.recordAt(request.physicalOffset())
+        MessageRecord record = StoredMessages.at(store, request.physicalOffset())
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR,
                         "look message by offset failed, " + request.physicalOffset()
@@ -201,6 +203,11 @@ public final class Retrying {
         // The original took zeros, which the store refuses.
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
+        if (!StoredProperties.holdsCopies(record.topic()) && !Parking.holdsWaitingMessages(record.topic())) {
+            // Apache RocketMQ and earlier builds stored these when a producer forwarded a retry.
+            properties.remove(MessageProperties.RETRY_TOPIC);
+            properties.remove(MessageProperties.ORIGIN_ID);
+        }
         properties.putIfAbsent(MessageProperties.RETRY_TOPIC, record.topic());
         properties.putIfAbsent(MessageProperties.ORIGIN_ID, MessageId.text(settings.host(), record.physicalOffset()));
         properties.put(MessageProperties.WAIT, "false");

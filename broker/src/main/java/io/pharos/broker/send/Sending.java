@@ -18,6 +18,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.BatchBody;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +51,16 @@ public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
 
     /** The starts of the property names for which a message of a batch is refused or changed. */
-    private static final List<String> SPECIAL_PROPERTIES =
-            List.of(MessageProperties.HALF, MessageProperties.DELAY, "TIMER_", LiteTopics.PROPERTY, "INNER_MULTI_");
+    private static final List<String> SPECIAL_PROPERTIES = Stream.concat(
+                    StoredProperties.REMOVED.stream(),
+                    Stream.of(
+                            MessageProperties.HALF,
+                            MessageProperties.DELAY,
+                            "TIMER_",
+                            Priorities.PROPERTY,
+                            LiteTopics.PROPERTY,
+                            LiteTopics.DISPATCH))
+            .toList();
 
     private final MessageStore store;
     private final Topics topics;
@@ -156,9 +166,19 @@ public final class Sending {
         if (length > limit) {
             throw illegal("the body has " + length + " bytes, maxMessageSize is " + limit);
         }
-        Host born = Host.parse(peer);
+        Message sent = new Message(
+                request.topic(),
+                queue,
+                request.flag(),
+                request.sysFlag(),
+                request.bornMillis(),
+                Host.parse(peer),
+                request.reconsumeTimes(),
+                0,
+                request.properties(),
+                request.body());
         try {
-            return request.batch() ? batch(request, topic, queue, born) : single(request, topic, queue, born);
+            return request.batch() ? batch(request, topic, sent) : single(request, topic, sent);
         } catch (StoreRefused refused) {
             return CompletableFuture.failedFuture(StoreAnswers.of(refused));
         }
@@ -171,49 +191,59 @@ public final class Sending {
         return Reply.ok(answer.toExt());
     }
 
-    private CompletionStage<Reply> single(SendMessage request, TopicConfig topic, int queue, Host born) {
-        String key = MessageProperties.get(request.properties(), MessageProperties.UNIQUE_KEY);
-        String added = key == null ? keys.next() : null;
-        boolean isBack = request.topic().startsWith(Names.RETRY);
-        Decodable.check(request.sysFlag(), request.body());
-        if (!isBack && !request.body().hasRemaining()) {
-            throw illegal("the body is empty");
-        }
-        // The original took zeros, which the store refuses: what comes back may be from its time.
-        String sent = isBack ? request.properties().replace("\0", "") : request.properties();
-        Message message = new Message(
-                request.topic(),
-                queue,
-                request.flag(),
-                typed(request.sysFlag(), topic),
-                request.bornMillis(),
-                born,
-                request.reconsumeTimes(),
-                0,
-                properties.of(sent, added),
-                request.body());
-        if (isBack) {
-            if (LiteRouting.mayApply(sent)) {
-                lite.checkRetry(request.topic());
-            }
-            message = retrying.perhapsDead(message, request);
-            message = RetryProperties.trimmed(message, message.topic().startsWith(Names.DEAD_LETTERS));
-        } else if (PriorityRouting.mayApply(message)) {
-            message = PriorityRouting.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
-        }
-        if (!isBack && LiteRouting.mayApply(sent)) {
-            message = lite.apply(message, topic, isHalf(sent, request.sysFlag()) || isDelayed(sent));
-        }
+    private CompletionStage<Reply> single(SendMessage request, TopicConfig topic, Message sent) {
+        Message message = admit(sent, topic);
         boolean wait = waitsForStore(request);
-        String uniqueKey = Objects.requireNonNull(key == null ? added : key);
-        if (!isBack) {
+        String uniqueKey =
+                Objects.requireNonNull(MessageProperties.get(message.properties(), MessageProperties.UNIQUE_KEY));
+        if (!isRetry(topic)) {
             return storeOnce(message, uniqueKey, request, topic, wait);
         }
-        String name = message.topic();
-        return append(message, uniqueKey, request, wait).thenApply(reply -> {
-            retrying.stored(request, name);
+        Message routed = retrying.perhapsDead(message, request);
+        Message retry = RetryProperties.trimmed(routed, routed.topic().startsWith(Names.DEAD_LETTERS));
+        return append(retry, uniqueKey, request, wait).thenApply(reply -> {
+            retrying.stored(request, retry.topic());
             return reply;
         });
+    }
+
+    /** Checks a single or batched message, and gives it the properties and the queue with which it is stored. */
+    private Message admit(Message sent, TopicConfig topic) {
+        boolean isRetry = isRetry(topic);
+        Decodable.check(sent.sysFlag(), sent.body());
+        if (!isRetry && !sent.body().hasRemaining()) {
+            throw illegal("the body is empty");
+        }
+        // Apache RocketMQ accepted NUL characters, which the store refuses, and a retry may be of such a message.
+        String text = isRetry ? sent.properties().replace("\0", "") : sent.properties();
+        String addedKey = MessageProperties.get(text, MessageProperties.UNIQUE_KEY) == null ? keys.next() : null;
+        Message message = new Message(
+                sent.topic(),
+                sent.queueId(),
+                sent.flag(),
+                typed(sent.sysFlag(), topic),
+                sent.bornMillis(),
+                sent.bornHost(),
+                sent.reconsumeTimes(),
+                0,
+                properties.of(sent.topic(), text, addedKey),
+                sent.body());
+        if (isRetry) {
+            if (LiteRouting.mayApply(text)) {
+                lite.checkRetry(sent.topic());
+            }
+            return message;
+        }
+        if (PriorityRouting.mayApply(message)) {
+            message = PriorityRouting.apply(message, topic, isHalf(text, sent.sysFlag()) || isDelayed(text));
+        }
+        return LiteRouting.mayApply(text)
+                ? lite.apply(message, topic, isHalf(text, sent.sysFlag()) || isDelayed(text))
+                : message;
+    }
+
+    private static boolean isRetry(TopicConfig topic) {
+        return topic.name().startsWith(Names.RETRY);
     }
 
     private CompletionStage<Reply> storeOnce(
@@ -299,49 +329,51 @@ public final class Sending {
         return settings.waiting().isDelayed(properties) || isTimed(properties);
     }
 
-    private CompletionStage<Reply> batch(SendMessage request, TopicConfig topic, int queue, Host born) {
-        if (request.topic().length() > MAX_BATCH_TOPIC || request.topic().startsWith(Names.RETRY)) {
+    private CompletionStage<Reply> batch(SendMessage request, TopicConfig topic, Message batch) {
+        if (request.topic().length() > MAX_BATCH_TOPIC || isRetry(topic)) {
             throw illegal("a batch cannot go to topic[" + Quoted.bounded(request.topic()) + "]");
         }
         if (isDelayed(request.properties())) {
             throw illegal("a batch cannot be delayed; send its messages one by one");
         }
-        CompletionStage<Reply> stored = storeIfPlain(request, topic, queue, born);
-        return stored != null ? stored : storeAll(messagesOf(request, topic, queue, born), request, topic);
+        if (isHalf(request.properties(), request.sysFlag())) {
+            throw illegal("a batch cannot be transactional; send its messages one by one");
+        }
+        if (LiteRouting.mayApply(request.properties())) {
+            throw illegal("a batch cannot name a lite topic; set " + LiteTopics.PROPERTY + " on each of its messages");
+        }
+        CompletionStage<Reply> stored = storeIfPlain(request, topic, batch);
+        return stored != null ? stored : storeAll(messagesOf(batch, topic), request, topic);
     }
 
-    /** Null if the messages need to be looked at one by one. */
-    private @Nullable CompletionStage<Reply> storeIfPlain(
-            SendMessage request, TopicConfig topic, int queue, Host born) {
-        if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0
-                || isHalf(request.properties(), request.sysFlag())
-                || LiteRouting.mayApply(request.properties())
-                || windowFor(request, topic) > 0) {
+    /** Null if {@link #admit} would do more to one of the messages than add the broker's properties. */
+    private @Nullable CompletionStage<Reply> storeIfPlain(SendMessage request, TopicConfig topic, Message batch) {
+        if ((request.sysFlag() & (SysFlag.COMPRESSED | SysFlag.INNER_BATCH)) != 0 || windowFor(request, topic) > 0) {
             return null;
         }
-        Message batch = new Message(
-                request.topic(),
-                queue,
+        Message shared = new Message(
+                batch.topic(),
+                batch.queueId(),
                 0,
-                typed(request.sysFlag(), topic),
-                request.bornMillis(),
-                born,
-                request.reconsumeTimes(),
+                typed(batch.sysFlag(), topic),
+                batch.bornMillis(),
+                batch.bornHost(),
+                batch.reconsumeTimes(),
                 0,
-                "",
-                request.body());
-        CompletableFuture<Appended> appended = store.appendIfPlain(batch, SPECIAL_PROPERTIES, waitsForStore(request));
-        return appended == null ? null : answer(appended, batch, null, 0, request);
+                properties.added(),
+                batch.body());
+        CompletableFuture<Appended> appended = store.appendIfPlain(shared, SPECIAL_PROPERTIES, waitsForStore(request));
+        return appended == null ? null : answer(appended, shared, null, 0, request);
     }
 
     private static boolean waitsForStore(SendMessage request) {
         return !"false".equals(MessageProperties.get(request.properties(), MessageProperties.WAIT));
     }
 
-    private List<Message> messagesOf(SendMessage request, TopicConfig topic, int queue, Host born) {
+    private List<Message> messagesOf(Message batch, TopicConfig topic) {
         List<BatchBody.Part> parts;
         try {
-            parts = BatchBody.parts(request.body());
+            parts = BatchBody.parts(batch.body());
         } catch (IllegalArgumentException wrong) {
             throw illegal(String.valueOf(wrong.getMessage()));
         }
@@ -349,37 +381,31 @@ public final class Sending {
             throw illegal("the batch has no message");
         }
         List<Message> messages = new ArrayList<>(parts.size());
-        boolean allHalf = isHalf(request.properties(), request.sysFlag());
-        int sysFlag = typed(request.sysFlag(), topic);
         for (BatchBody.Part part : parts) {
-            if (allHalf || isHalf(part.properties(), 0)) {
+            if (isHalf(part.properties(), 0)) {
                 throw illegal("messages of a batch cannot be transactional; send them one by one");
             }
-            Decodable.check(request.sysFlag(), part.body());
             if (isDelayed(part.properties())) {
                 throw illegal("messages of a batch cannot be delayed; send it by itself");
             }
-            messages.add(new Message(
-                    request.topic(),
-                    queue,
+            Message sent = new Message(
+                    batch.topic(),
+                    batch.queueId(),
                     part.flag(),
-                    sysFlag,
-                    request.bornMillis(),
-                    born,
-                    request.reconsumeTimes(),
+                    batch.sysFlag(),
+                    batch.bornMillis(),
+                    batch.bornHost(),
+                    batch.reconsumeTimes(),
                     0,
                     part.properties(),
-                    part.body()));
+                    part.body());
+            // As in Apache RocketMQ, a batch stays in one queue whatever its priorities.
+            messages.add(admit(sent, topic).inQueue(batch.queueId()));
         }
         return messages;
     }
 
     private CompletionStage<Reply> storeAll(List<Message> messages, SendMessage request, TopicConfig topic) {
-        if (LiteRouting.mayApply(request.properties())) {
-            throw illegal("a batch cannot name a lite topic; set " + LiteTopics.PROPERTY + " on each of its messages");
-        }
-        messages.replaceAll(
-                message -> LiteRouting.mayApply(message.properties()) ? lite.apply(message, topic, false) : message);
         boolean wait = waitsForStore(request);
         long window = windowFor(request, topic);
         if (window > 0) {

@@ -1,14 +1,40 @@
 package io.pharos.broker.send;
 
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.Names;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a broker makes of the properties that a producer sent. Source: the original's {@code SendMessageProcessor}. */
+/**
+ * Turns the properties that a producer sent into those that are stored, for single and batched messages alike. A message that
+ * was received and is sent again still has the properties of its earlier delivery, which would falsify later receipts, retries
+ * and traces. Source of the added ones: Apache RocketMQ's {@code SendMessageProcessor}.
+ */
 final class StoredProperties {
+    private static final List<String> NEVER_KEPT = List.of(
+            MessageProperties.POP_RECEIPT,
+            MessageProperties.REGION,
+            MessageProperties.TRACE,
+            MessageProperties.CLUSTER);
+
+    /** Only retries and dead letters, which are copies of another record, keep these. */
+    private static final List<String> HISTORY = List.of(
+            MessageProperties.RETRY_TOPIC,
+            MessageProperties.ORIGIN_ID,
+            MessageProperties.REAL_TOPIC,
+            MessageProperties.REAL_QUEUE,
+            "1ST_POP_TIME",
+            LiteTopics.OFFSET);
+
+    /** A message without any of these names only gets {@link #added}, and a unique key if it has none. */
+    static final List<String> REMOVED =
+            Stream.concat(NEVER_KEPT.stream(), HISTORY.stream()).toList();
+
     private final String added;
 
-    /** Every message is told the broker's region, whether it is traced, and its cluster. */
     StoredProperties(SendSettings settings) {
         StringBuilder text = new StringBuilder();
         MessageProperties.append(text, MessageProperties.REGION, settings.region());
@@ -17,23 +43,18 @@ final class StoredProperties {
         added = text.toString();
     }
 
+    /** The broker's region, trace switch and cluster, which follow the properties of every message. */
+    String added() {
+        return added;
+    }
+
     /**
      * The text to be stored.
      *
-     * @param uniqueKey to be added; null when the message has one
+     * @param uniqueKey to be added; null if the message has one
      */
-    String of(String sent, @Nullable String uniqueKey) {
-        String kept = sent;
-        if (mentions(sent, MessageProperties.POP_RECEIPT)
-                || mentions(sent, MessageProperties.REGION)
-                || mentions(sent, MessageProperties.CLUSTER)) {
-            Map<String, String> pairs = MessageProperties.parse(sent);
-            pairs.remove(MessageProperties.POP_RECEIPT);
-            pairs.remove(MessageProperties.REGION);
-            pairs.remove(MessageProperties.TRACE);
-            pairs.remove(MessageProperties.CLUSTER);
-            kept = MessageProperties.format(pairs);
-        }
+    String of(String topic, String sent, @Nullable String uniqueKey) {
+        String kept = mentionsRemoved(sent) ? withoutRemoved(topic, sent) : sent;
         StringBuilder text = MessageProperties.open(kept, added.length() + 48);
         if (uniqueKey != null) {
             MessageProperties.append(text, MessageProperties.UNIQUE_KEY, uniqueKey);
@@ -41,8 +62,30 @@ final class StoredProperties {
         return text.append(added).toString();
     }
 
-    /** Whether a name may be among them; a value may look like it, which costs a little and changes nothing. */
-    private static boolean mentions(String properties, String name) {
-        return properties.contains(name);
+    /** Whether a topic's messages are retries or dead letters of other messages. */
+    static boolean holdsCopies(String topic) {
+        return topic.startsWith(Names.RETRY) || topic.startsWith(Names.DEAD_LETTERS);
+    }
+
+    /** A value may look like a name, which only costs the parsing. */
+    private static boolean mentionsRemoved(String properties) {
+        for (int i = 0; i < REMOVED.size(); i++) {
+            if (properties.contains(REMOVED.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String withoutRemoved(String topic, String sent) {
+        Map<String, String> pairs = MessageProperties.parse(sent);
+        // Only a delivery has an offset in a lite topic. Without one, the producer asks for a dispatch, which is
+        // refused.
+        if (pairs.containsKey(LiteTopics.OFFSET)) {
+            pairs.remove(LiteTopics.DISPATCH);
+            pairs.remove(LiteTopics.OFFSET);
+        }
+        (holdsCopies(topic) ? NEVER_KEPT : REMOVED).forEach(pairs::remove);
+        return MessageProperties.format(pairs);
     }
 }

@@ -11,6 +11,7 @@ import io.pharos.broker.send.RetryGroups.Retry;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -264,5 +265,18 @@ class RetryingTest {
         assertThat(broker.records("%DLQ%g", 0))
                 .as("of a group whose queues are locked")
                 .hasSize(3);
+    }
+
+    @Test
+    void retryOfAForwardedMessageNamesTheTopicThatItWasConsumedFrom() throws Exception {
+        String forwarded = "RETRY_TOPIC\1Earlier\2ORIGIN_MESSAGE_ID\1earlier\2";
+        Message stored = new Message("T", 0, 0, 0, 1, MessagingFixture.HOST, 0, 0, forwarded, bytes("body"));
+        long offset = broker.store.append(stored, false).join().physicalOffset(0);
+
+        assertThat(sendBack(offset, 1, null).code()).isZero();
+
+        assertThat(MessageProperties.parse(broker.records(DELAYED, 0).get(0).properties()))
+                .containsEntry("RETRY_TOPIC", "T")
+                .containsEntry("ORIGIN_MESSAGE_ID", MessageId.text(MessagingFixture.HOST, offset));
     }
 }

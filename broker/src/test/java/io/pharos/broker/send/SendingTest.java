@@ -163,6 +163,7 @@ class SendingTest {
                         "only the broker"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("KEYS\u0001a\u0000\u0002", "a")), 13, "NUL"),
                 Arguments.of(message(Form.BATCH, "T", 0, "TRAN_MSG\u0001true\u0002", batch("", "a")), 13, "transact"),
+                Arguments.of(message(Form.BATCH, "T", 0, "", batch("UNIQ_KEY\1u", "a", "")), 13, "the body is empty"),
                 Arguments.of(message(Form.BATCH, "T", 0, "", batch("TRAN_MSG\u0001true\u0002", "a")), 13, "transact"));
     }
 

@@ -11,7 +11,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives the {@link IdIndex} from the confirmed records that carry {@link Origin#DEDUP}. The index is never copied between
- * replicas. A part of the log that it lacks, the gap, is scanned in the background: after the state was copied from a master,
+ * Derives the {@link IdIndex} from the confirmed records that carry {@link Origin#DEDUP}. A new replica and a backup
+ * get a copy. A part of the log that it lacks, the gap, is scanned in the background: after the state was copied from an earlier build,
  * after a file was lost, or after the disk was full. Entries of truncated records stay, because a candidate is always
  * compared with the log. Thread-safe.
  */
@@ -111,7 +110,7 @@ public final class DedupState implements StateComponent {
 
     /** Deletes expired tables. */
     public void expire() throws IOException {
-        index.expire(clock.wallMillis());
+        index.expire(store.expiry().cutoff(0).millis());
     }
 
     /**
@@ -188,29 +187,47 @@ public final class DedupState implements StateComponent {
             return;
         }
         DataInputStream in = open(snapshot);
-        Gap missing = new Gap(in.readLong(), in.readLong());
+        restoreTables(in, new Gap(in.readLong(), in.readLong()), store.logEnd());
+    }
+
+    private void restoreTables(DataInputStream in, Gap missing, long logEnd) throws IOException {
         try {
-            index.restore(in, clock.wallMillis());
+            index.restore(in, store.expiry().cutoff(0).millis());
             gap.set(missing.from < missing.to ? missing : null);
         } catch (IOException unusable) {
             LOG.warn("deduplication index is rebuilt from the commit log reason=[{}]", unusable.toString());
-            startOver(Math.max(missing.to, store.logEnd()));
+            startOver(Math.max(missing.to, logEnd));
         }
     }
 
-    /** The other replica learns only how far it has to scan its own log. */
+    /** Earlier builds read only the log's end, and scan their own log up to it. */
     @Override
     public Snapshot export(Path directory) {
         long end = store.logEnd();
-        return () -> ByteBuffer.allocate(1 + Long.BYTES)
-                .put((byte) FORMAT)
-                .putLong(end)
-                .array();
+        Gap missing = Objects.requireNonNullElse(gap.get(), new Gap(0, 0));
+        FileOps.Content tables = index.export(directory);
+        return Snapshot.streamed(stream -> {
+            DataOutputStream out = new DataOutputStream(stream);
+            out.writeByte(FORMAT);
+            out.writeLong(end);
+            out.writeLong(missing.from);
+            out.writeLong(missing.to);
+            tables.writeTo(out);
+        });
     }
 
     @Override
     public void install(byte[] snapshot, Path directory) throws IOException {
-        startOver(open(snapshot).readLong());
+        DataInputStream in = open(snapshot);
+        long end = in.readLong();
+        synchronized (rebuilding) {
+            startOver(end);
+            if (in.available() > 0) {
+                Gap missing = new Gap(in.readLong(), in.readLong());
+                index.copyFrom(directory);
+                restoreTables(in, missing, end);
+            }
+        }
     }
 
     private static DataInputStream open(byte[] snapshot) throws IOException {

@@ -20,7 +20,6 @@ import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -62,6 +62,10 @@ public final class Deduplicator implements MasterService {
     private final Claims claims;
     private final MemoryAccount memory;
     private final AtomicInteger waiting = new AtomicInteger();
+
+    /** A producer may have seen a failure for a record before this offset, although it is stored. */
+    private final AtomicLong uncertainBefore = new AtomicLong();
+
     private volatile boolean isActive;
 
     /**
@@ -108,6 +112,7 @@ public final class Deduplicator implements MasterService {
     @Override
     public void start() {
         claims.clear();
+        uncertainBefore.set(store.logEnd());
         isActive = true;
     }
 
@@ -231,7 +236,11 @@ public final class Deduplicator implements MasterService {
                 context.duplicates.accept(
                         send.topic(), (long) verdict.size() - verdict.fresh().size());
             }
-            return send.outcome.apply(verdict);
+            return send.outcome.apply(verdict).whenComplete((reply, failure) -> {
+                if (reply == null || reply.code() != ResponseCode.SUCCESS) {
+                    uncertainBefore.accumulateAndGet(store.logEnd(), Math::max);
+                }
+            });
         } catch (StoreRefused refused) {
             throw StoreAnswers.of(refused);
         } catch (UncheckedIOException unreadable) {
@@ -252,20 +261,21 @@ public final class Deduplicator implements MasterService {
     private Verdict decide(Send send, Claims.Claim claim, Set<Long> candidates) {
         int size = send.messages.size();
         Map<DedupId, Integer> first = !claim.hasEqualHashes && candidates.isEmpty() ? null : firstPositions(send);
-        Map<DedupId, Original> originals = first == null ? Map.of() : findOriginals(send, first, candidates);
+        Map<DedupId, MessageRecord> stored = first == null ? Map.of() : findStored(send, first.keySet(), candidates);
         Verdict verdict = new Verdict(size);
         for (int i = 0; i < size; i++) {
             Message message = send.messages.get(i);
             DedupId id = send.ids.get(i);
             int earlier = id == null || first == null ? i : first.getOrDefault(id, i);
-            Original original = id == null || originals.isEmpty() ? null : originals.get(id);
-            if (id != null && earlier < i) {
-                checkSameBody(id, message, send.messages.get(earlier).body());
+            MessageRecord record = id == null || stored.isEmpty() ? null : stored.get(id);
+            if (id != null && record != null && Repeats.isRepeat(id, message, record.toMessage())) {
+                verdict.addRepeat(i, originalOf(id, message, send.isHalf, record));
+            } else if (id != null && earlier < i && Repeats.isRepeat(id, message, send.messages.get(earlier))) {
                 verdict.addSame(i, earlier);
-            } else if (original != null) {
-                verdict.addRepeat(i, original);
             } else {
-                verdict.addFresh(i, id == null ? message : marked(message, send.windowMillis));
+                // The index has only the first message of an id, so that a reused id costs one comparison.
+                boolean isFirst = id != null && record == null && earlier == i;
+                verdict.addFresh(i, isFirst ? marked(message, send.windowMillis) : message);
             }
         }
         return verdict;
@@ -282,8 +292,8 @@ public final class Deduplicator implements MasterService {
         return first;
     }
 
-    private Map<DedupId, Original> findOriginals(Send send, Map<DedupId, Integer> wanted, Set<Long> candidates) {
-        Map<DedupId, Original> originals = new HashMap<>();
+    private Map<DedupId, MessageRecord> findStored(Send send, Set<DedupId> wanted, Set<Long> candidates) {
+        Map<DedupId, MessageRecord> stored = new HashMap<>();
         for (long offset : candidates) {
             MessageRecord record = offset < store.begun(send.topic()) ? null : read(offset, send.topic());
             if (record == null) {
@@ -292,16 +302,14 @@ public final class Deduplicator implements MasterService {
             // Without the mark, the window is negative.
             long window = Math.min(send.windowMillis, Origin.DEDUP.source(record.preparedOffset()));
             DedupId id = DedupId.ofStored(record.topic(), record.properties());
-            Integer index = wanted.get(id);
             if (id != null
-                    && index != null
+                    && wanted.contains(id)
                     && window > 0
                     && context.clock.wallMillis() < record.storeMillis() + window) {
-                checkRepeats(id, send.messages.get(index), send.isHalf, record);
-                originals.putIfAbsent(id, Original.of(record, store.resultOf(record)));
+                stored.putIfAbsent(id, record);
             }
         }
-        return originals;
+        return stored;
     }
 
     private @Nullable MessageRecord read(long offset, String topic) {
@@ -315,9 +323,20 @@ public final class Deduplicator implements MasterService {
         return record;
     }
 
-    /** Refuses what the first receipt would acknowledge falsely. */
-    private void checkRepeats(DedupId id, Message message, boolean isHalf, MessageRecord first) {
-        checkSameBody(id, message, first.body());
+    /** Refuses a repeat that the first receipt would acknowledge falsely. */
+    private Original originalOf(DedupId id, Message message, boolean isHalf, MessageRecord first) {
+        Original original = Original.of(first, store.resultOf(first));
+        checkTransaction(id, message, isHalf, first);
+        if (!id.isIdempotencyKey()
+                && first.physicalOffset() >= uncertainBefore.get()
+                && Repeats.isSentElsewhere(message, first.toMessage(), original.queueId())) {
+            throw illegal("its " + id + " is already stored in queue " + original.queueId()
+                    + "; create a new message object for each queue");
+        }
+        return original;
+    }
+
+    private void checkTransaction(DedupId id, Message message, boolean isHalf, MessageRecord first) {
         boolean wasHalf = first.topic().equals(HalfMessages.TOPIC);
         if (!isHalf && !wasHalf) {
             return;
@@ -331,13 +350,6 @@ public final class Deduplicator implements MasterService {
         }
         if (!context.isOpenTransaction.test(first.physicalOffset())) {
             throw illegal("the transaction with its " + id + " has ended; create a new message for a new transaction");
-        }
-    }
-
-    /** Apache RocketMQ's clients keep the unique key when an application reuses a message object. */
-    private static void checkSameBody(DedupId id, Message message, ByteBuffer firstBody) {
-        if (!id.isIdempotencyKey() && !message.body().equals(firstBody)) {
-            throw illegal("its " + id + " was used for another body; create a new message object for each message");
         }
     }
 

@@ -4,8 +4,11 @@ import io.pharos.base.FileOps;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; a lookup never waits for a file operation.
  */
 final class IdIndex {
+    private static final String EXPORT_PREFIX = "dedup-";
     private static final int GROWTH = 8;
 
     /** A table accepts ids for one window, and at least this long. */
@@ -160,6 +164,37 @@ final class IdIndex {
                 out.writeLong(table.expiresMillis());
             }
         };
+    }
+
+    /** As {@link #capture}. Writing it copies the tables into a directory, with whatever ids they have gained since. */
+    synchronized FileOps.Content export(Path target) {
+        List<Path> sources = tables.stream().map(table -> table.file).toList();
+        FileOps.Content list = capture();
+        return stream -> {
+            for (Path file : sources) {
+                try {
+                    Files.copy(file, target.resolve(EXPORT_PREFIX + file.getFileName()));
+                } catch (NoSuchFileException expired) {
+                    // The reader skips an expired table.
+                }
+            }
+            list.writeTo(stream);
+        };
+    }
+
+    /** Copies the files of an {@link #export} for {@link #restore}. The index must be empty. */
+    void copyFrom(Path source) throws IOException {
+        for (Path file : FileOps.system().list(source)) {
+            String name = String.valueOf(file.getFileName());
+            if (name.matches(EXPORT_PREFIX + "\\d+")) {
+                Path copy = Files.copy(
+                        file, Files.createDirectories(directory).resolve(name.substring(EXPORT_PREFIX.length())));
+                try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                }
+                FileOps.system().syncFolder(directory);
+            }
+        }
     }
 
     private void flush() throws IOException {

@@ -17,9 +17,9 @@ public final class Verdict {
         originals = new Original[messages];
     }
 
-    void addFresh(int index, Message marked) {
+    void addFresh(int index, Message message) {
         positions[index] = fresh.size();
-        fresh.add(marked);
+        fresh.add(message);
     }
 
     void addRepeat(int index, Original original) {
@@ -32,7 +32,7 @@ public final class Verdict {
         originals[index] = originals[earlier];
     }
 
-    /** The messages to store, in their order. They carry the mark that the index is derived from. */
+    /** The messages to store, in their order. The first of each id carries the mark that the index is derived from. */
     public List<Message> fresh() {
         return fresh;
     }

@@ -3,11 +3,13 @@ package io.pharos.broker.send.internal;
 import io.pharos.broker.timer.internal.TimedMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.transaction.internal.HalfMessages;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.MessageStore;
 import java.util.Map;
@@ -46,7 +48,7 @@ public record Parking(MessageStore store, Topics topics) {
             return null;
         }
         // The topic may have fewer queues now, and nobody reads the others.
-        TopicConfig config = topics.find(topic);
+        TopicConfig config = destination(topic);
         int queues = config == null ? 1 : Math.max(1, Math.max(config.readQueues(), config.writeQueues()));
         int sysFlag = (parked.sysFlag() & ~SysFlag.TRANSACTION) | transactionType;
         return copy(parked.toMessage(), topic, (int) (queueId % queues), sysFlag, preparedOffset, properties);
@@ -54,7 +56,24 @@ public record Parking(MessageStore store, Topics topics) {
 
     /** Whether the topic that a record was sent to is gone. A new topic of the same name does not count. */
     public boolean isDeleted(String topic, MessageRecord parked) {
-        return topics.find(topic) == null || parked.physicalOffset() < store.begun(topic);
+        return (topics.find(topic) == null && !topic.startsWith(Names.RETRY))
+                || parked.physicalOffset() < store.begun(topic);
+    }
+
+    /** How many queues of a topic accept a message that is due, and was not deleted with it; 0 if the topic is gone. May block. */
+    public int writeQueues(String topic) {
+        TopicConfig config = destination(topic);
+        return config != null ? Math.max(1, config.writeQueues()) : topic.startsWith(Names.RETRY) ? 1 : 0;
+    }
+
+    /** A broker that cannot write its log creates a consumer's retry topic for itself alone, so the next master may lack it. */
+    private @Nullable TopicConfig destination(String topic) {
+        try {
+            return topic.startsWith(Names.RETRY) ? topics.createForRetry(topic, 1) : topics.find(topic);
+        } catch (RequestFailed notCreated) {
+            // The queue keeps the message, and the group's next heartbeat creates the topic.
+            return null;
+        }
     }
 
     /** The number in a property, or a default if it is absent or malformed. */
