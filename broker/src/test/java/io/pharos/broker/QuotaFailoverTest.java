@@ -16,12 +16,15 @@ import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class QuotaFailoverTest {
     private static final QuotaSubject SHOP = QuotaSubject.user("shop");
     private static final String LARGE = "x".repeat(1_000);

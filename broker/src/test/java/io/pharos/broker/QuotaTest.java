@@ -289,18 +289,60 @@ class QuotaTest {
         for (int i = 0; i < 3; i++) {
             shop.oneWay(send("T", "m" + i));
         }
-        await().until(() -> stored().size() == 4);
-        shop.oneWay(send("T", "unread"));
-        assertThat(stored()).endsWith("m2");
+        await().until(() -> stored().size() == 3);
+        assertThat(stored()).endsWith("m1");
+        clock.advance(Duration.ofSeconds(1));
+        await().until(() -> stored().contains("m2"));
 
-        clock.advance(Duration.ofSeconds(2));
-        await().until(() -> stored().contains("unread"));
         for (int i = 0; i < 50; i++) {
             shop.oneWay(send("T", "before the close"));
         }
         shop.remoting.close();
+        clock.advance(Duration.ofSeconds(1));
+        await().until(() -> stored().size() >= 5);
+        assertThat(stored()).hasSize(5);
         operator(new DeleteQuota(SHOP, Set.of()));
-        await().until(() -> stored().size() == 55);
+        await().until(() -> stored().size() == 54);
+    }
+
+    @Test
+    void oneWayFloodLeavesNoDebtThatLocksOutAnotherProducer() throws Exception {
+        set(TOPIC, Limit.MESSAGES_IN, 50);
+        for (int i = 0; i < 400; i++) {
+            shop.oneWay(send("T", "flood"));
+        }
+        await().until(() -> stored().size() >= 52);
+        clock.advance(Duration.ofSeconds(1));
+        await().until(() -> stored().size() >= 102);
+
+        CompletableFuture<Command> quiet = bank.call(send("T", "quiet"));
+
+        assertThat(stored()).hasSize(102);
+        clock.advance(Duration.ofMillis(20));
+        assertThat(quiet.join().code()).isZero();
+    }
+
+    @Test
+    void connectionWithTooManyRejectionsIsPaused() throws Exception {
+        set(SHOP, Limit.BYTES_IN, 1);
+        shop.ok(send("T", "x".repeat(100)));
+
+        List<CompletableFuture<Command>> flood =
+                IntStream.range(0, 900).mapToObj(i -> shop.call(send("T", "m"))).toList();
+
+        // The clock stands still, so after the burst of 500 each rejection is followed by a pause.
+        assertThat(flood.get(510).join().code()).isEqualTo(ResponseCode.SYSTEM_BUSY);
+        bank.ok(send("T", "other"));
+        assertThat(flood.get(899)).isNotDone();
+    }
+
+    @Test
+    void sendToTheRetryTopicIsNeverThrottled() throws Exception {
+        set(SHOP, Limit.BYTES_IN, 1);
+        shop.ok(send("T", "x".repeat(100)));
+
+        assertThat(shop.ask(send("T", "m")).code()).isEqualTo(ResponseCode.SYSTEM_BUSY);
+        shop.ok(send("%RETRY%workers", "again"));
     }
 
     @Test

@@ -121,6 +121,15 @@ public final class CreationQuota {
         record(absent.stream().filter(name -> creators.of(name) != null).toList(), "");
     }
 
+    /** Stops counting anything for a deleted user. */
+    public CompletableFuture<?> forget(String user) {
+        synchronized (this) {
+            pending.values().removeIf(entry -> entry.user.equals(user));
+        }
+        List<Resource> created = List.copyOf(creators.createdBy(user));
+        return created.isEmpty() ? CompletableFuture.completedFuture(null) : creators.record(created, "");
+    }
+
     private boolean wouldCreate(Action action, Request request, Resource resource) {
         String name = resource.name();
         if (resource.kind() == Resource.Kind.GROUP) {

@@ -4,6 +4,7 @@ import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.quota.Limit;
@@ -108,6 +109,14 @@ public final class QuotaTable implements StateComponent {
         return commit(DELETE, new Quota(subject, removed));
     }
 
+    /** Deletes a user's own quota, if it has one. */
+    public CompletableFuture<?> deleteUser(String name) {
+        Quota quota = users.get(name);
+        return quota == null || quota.subject().equals(QuotaSubject.DEFAULT_USER)
+                ? CompletableFuture.completedFuture(null)
+                : delete(quota.subject(), quota.limits().keySet());
+    }
+
     private CompletableFuture<?> commit(byte type, Quota quota) {
         byte[] json = quota.encode();
         return log.commit(
@@ -132,7 +141,7 @@ public final class QuotaTable implements StateComponent {
     @Override
     public void apply(ByteBuffer change, long offset) {
         ByteBuffer content = change.slice();
-        byte type = content.get();
+        int type = UnknownStateException.requireKnown("quota", content.get(), SET, DELETE);
         Quota given = Quota.decode(content);
         Quota before = Objects.requireNonNullElse(find(given.subject()), given);
         Quota after = type == SET

@@ -72,25 +72,22 @@ public final class SendThrottle {
         SendQueues.Sender sender = SendQueues.Sender.of(exchange);
         long queuedNanos = queues.waitNanos(sender, now);
         boolean oneWay = exchange.command().isOneWay();
-        if (debt != null && oneWay) {
-            shared.stats().delayed(debt.usage(), debt.limit(), 0);
-            pauseReading(exchange, send.topic());
-        }
+
         long ownNanos = debt == null || oneWay ? -1 : debt.nanos();
         if (ownNanos < 0 && queuedNanos < 0) {
-            charge(usages, send, now);
+            charge(usages, send, exchange, now);
             return handler.get();
         }
         if (debt != null && ownNanos > shared.maxDelayNanos().getAsLong()) {
-            throw rejection(debt, "the send would wait " + TimeUnit.NANOSECONDS.toMillis(ownNanos) + " ms");
+            throw rejection(exchange, debt, "the send would wait " + TimeUnit.NANOSECONDS.toMillis(ownNanos) + " ms");
         }
         long weight = weight(send);
         AtomicLong share = debt == null ? new AtomicLong() : debt.usage().delayedBytes();
         boolean fits = hasRoom(share, weight);
         if (!fits && debt != null && !oneWay) {
-            throw rejection(debt, "the memory for delayed sends is full");
+            throw rejection(exchange, debt, "the memory for delayed sends is full");
         }
-        charge(usages, send, now);
+        charge(usages, send, exchange, now);
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         delayedBytes.addAndGet(weight);
         share.addAndGet(weight);
@@ -122,9 +119,14 @@ public final class SendThrottle {
         return OVERHEAD_BYTES + (bytes < LARGE_BYTES ? bytes : bytes * LARGE_FACTOR);
     }
 
-    private static void charge(List<Usage> usages, SendMessage send, long nowNanos) {
+    private void charge(List<Usage> usages, SendMessage send, Exchange exchange, long nowNanos) {
         int messages = send.batch() ? Math.max(1, MessageCount.of(List.of(send.body()))) : 1;
         Usages.charge(usages, Direction.IN, messages, bytes(send), nowNanos);
+        Usages.Debt debt = exchange.command().isOneWay() ? Usages.debt(usages, Direction.IN, nowNanos) : null;
+        if (debt != null && !shared.stopping().getAsBoolean()) {
+            shared.stats().delayed(debt.usage(), debt.limit(), 0);
+            pauseReading(exchange, send.topic());
+        }
     }
 
     private void pauseReading(Exchange exchange, String topic) {
@@ -140,7 +142,10 @@ public final class SendThrottle {
     }
 
     /** Producers of Apache RocketMQ 5 try another broker after SYSTEM_BUSY, and gRPC clients back off. */
-    private RequestFailed rejection(Usages.Debt debt, String cause) {
+    private RequestFailed rejection(Exchange exchange, Usages.Debt debt, String cause) {
+        if (exchange.connection() instanceof PausableConnection connection) {
+            connection.rejected();
+        }
         shared.stats().rejected(debt.usage(), debt.limit());
         return new RequestFailed(
                 ResponseCode.SYSTEM_BUSY,

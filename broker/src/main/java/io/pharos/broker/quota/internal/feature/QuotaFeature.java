@@ -41,13 +41,16 @@ import io.pharos.protocol.extension.GrpcCall;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -138,6 +141,10 @@ public final class QuotaFeature implements Feature {
     }
 
     private @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
+        if (descriptor.spec().equals(UserRequest.DELETE)) {
+            return (request, exchange, handler) -> handler.get()
+                    .thenCompose(reply -> forget(((UserRequest) request).name()).thenApply(done -> reply));
+        }
         if (descriptor.action() == Action.DELETE) {
             return (request, exchange, handler) ->
                     handler.get().whenComplete((reply, failure) -> creations.release(descriptor.resourcesOf(request)));
@@ -154,12 +161,20 @@ public final class QuotaFeature implements Feature {
                 table.isEmpty() && sends.isIdle() ? handler.get() : enforce(descriptor, request, exchange, handler);
     }
 
+    /** A new user of a deleted one's name gets the default quota, and has created nothing. */
+    private CompletableFuture<?> forget(String user) {
+        return CompletableFuture.allOf(table.deleteUser(user), creations.forget(user));
+    }
+
     private CompletionStage<Reply> enforce(
             RequestDescriptor<?> descriptor,
             Request request,
             Exchange exchange,
             Supplier<CompletionStage<Reply>> handler) {
-        boolean startsWork = request instanceof SendMessage || CONSUMING.contains(descriptor.spec());
+        // Orderly consumers, and others whose send-back has failed, return a message by sending it to their retry
+        // topic.
+        boolean sendsNew = request instanceof SendMessage send && !send.topic().startsWith(Names.RETRY);
+        boolean startsWork = sendsNew || CONSUMING.contains(descriptor.spec());
         if (startsWork) {
             connections.admit(exchange);
         }
@@ -174,7 +189,7 @@ public final class QuotaFeature implements Feature {
                 rejectable || request instanceof SendMessage || request instanceof SendBack
                         ? () -> creations.create(descriptor, request, exchange, excess, handler)
                         : handler;
-        if (request instanceof SendMessage send) {
+        if (sendsNew && request instanceof SendMessage send) {
             return sends.send(send, exchange, servedHere, next);
         }
         if (servedHere && request instanceof PullMessage pull) {
