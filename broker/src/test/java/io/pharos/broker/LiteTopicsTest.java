@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.AckMessage;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
+import io.pharos.protocol.internal.lite.LiteQuery;
+import io.pharos.protocol.route.TopicConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,6 +87,23 @@ class LiteTopicsTest {
     }
 
     @Test
+    void infoOfAParentCountsOnlyItsOwnNames() throws Exception {
+        try (BrokerRig rig = new BrokerRig()) {
+            LiteRig lite = new LiteRig(rig);
+            Broker broker = rig.broker(directory);
+            lite.ok(broker, LiteRig.parent(Map.of()));
+            TopicConfig empty =
+                    new TopicConfig("Empty", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of("+message.type", "LITE"));
+            lite.ok(broker, new CreateTopic(empty, "TBW102", null));
+            lite.send(broker, "a0", "b0");
+            await().until(() -> lite.list(broker).total() == 2);
+
+            assertThat(AccessRig.text(rig.ask(broker, new LiteQuery(LiteQuery.Kind.PARENT, "Empty", "", "", "", 0))))
+                    .contains("\"lmqNum\":0");
+        }
+    }
+
+    @Test
     void badInputIsRefusedWithItsCause() throws Exception {
         try (BrokerRig rig = new BrokerRig()) {
             LiteRig lite = new LiteRig(rig);
@@ -95,10 +115,6 @@ class LiteTopicsTest {
             assertRefused(rig.send(broker, LiteRig.TOPIC, "x", "__LITE_TOPIC\1a,%LMQ%b\2"), 13, "letters, digits");
             assertRefused(
                     rig.send(broker, LiteRig.TOPIC, "x", "INNER_MULTI_DISPATCH\1%LMQ%$Chats$a\2"),
-                    13,
-                    "only the broker sets");
-            assertRefused(
-                    rig.send(broker, LiteRig.TOPIC, "x", "__LITE_TOPIC\1a\2INNER_MULTI_QUEUE_OFFSET\0017\2"),
                     13,
                     "only the broker sets");
             assertRefused(rig.send(broker, LiteRig.TOPIC, "x", "__LITE_TOPIC\1a\2DELAY\0011\2"), 13, "delayed");

@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.Records;
+import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pop across a change of master. */
+@Tag(Tags.INTEGRATION)
 class PopFailoverTest {
     private static final String[] SETTINGS = {"minInSyncReplicas", "1"};
 

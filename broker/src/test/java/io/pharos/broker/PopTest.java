@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pop through the requests of a running broker. */
 class PopTest {
@@ -191,6 +193,38 @@ class PopTest {
         assertThat(pop(inOrder(3, LONG))).extracting(Received::body).containsExactly("m0");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void onlyTheFirstMessageOfAnOrderedBatchUsesUpItsRetries(int maxRetries) throws Exception {
+        retryAtMost(maxRetries);
+        send("poison", "second", "third");
+        for (int i = 0; i <= maxRetries; i++) {
+            assertThat(pop(inOrder(i == 1 ? 2 : 3, 0)))
+                    .extracting(Received::retries)
+                    .startsWith(i, 0);
+        }
+
+        assertThat(pop(inOrder(3, LONG)))
+                .extracting(message -> message.body + message.retries)
+                .containsExactly("second0", "third0");
+        assertThat(deadLetters()).extracting(MessagingFixture::body).containsExactly("poison");
+    }
+
+    @Test
+    void repeatedSuspensionsOfOneDeliveryKeepTheEarlierRetries() throws Exception {
+        send("a");
+        pop(request(0, LONG));
+        pop(request(0, LONG));
+
+        for (int delivery = 0; delivery < 3; delivery++) {
+            Received held = pop(request(LONG, LONG)).get(0);
+            assertThat(held.retries).isEqualTo(2);
+            for (long millis : new long[] {LONG, LONG, 0}) {
+                ok(new ChangeInvisibleTime(AckMessage.of(GROUP, TOPIC, held.receipt), millis, true));
+            }
+        }
+    }
+
     @Test
     void newGroupStartsAtTheLastMessageIfConfigured() throws Exception {
         broker.close();
@@ -312,18 +346,21 @@ class PopTest {
     }
 
     @Test
-    void retriesLeftByApacheRocketMqAreDelivered() throws Exception {
+    void retriesLeftByApacheRocketMqAreDeliveredButNotThoseOfADeletedGroup() throws Exception {
         send("a");
         String retries = "%RETRY%" + GROUP + "_" + TOPIC;
         ok(new CreateTopic(new TopicConfig(retries, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
         rig.send(broker, retries, "old", "");
-        // That send created a group of this name, which a store of Apache RocketMQ does not have.
         await().until(() -> broker.core().group(GROUP + "_" + TOPIC) != null);
         ok(new DeleteGroup(GROUP + "_" + TOPIC, false));
 
-        List<Received> all = pop(request(LONG, 0));
+        assertThat(pop(request(LONG, 0))).extracting(Received::body).containsExactly("a");
 
-        assertThat(all).extracting(Received::body).containsExactlyInAnyOrder("a", "old");
+        // Apache RocketMQ stores this offset when it creates the topic for a group that pops.
+        ok(new UpdateConsumerOffset(GROUP, retries, 0, 0));
+        List<Received> all = pop(request(LONG, LONG));
+
+        assertThat(all).extracting(Received::body).containsExactly("old");
         for (Received message : all) {
             assertThat(ack(message).code()).isZero();
         }

@@ -17,6 +17,8 @@ import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,10 +29,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Priority topics through the requests of a running broker. */
+@Tag(Tags.SCALED)
 class PriorityTest {
     private static final String GROUP = "workers";
     private static final String TOPIC = "Jobs";
@@ -65,6 +71,21 @@ class PriorityTest {
         assertThat(pop(32)).containsExactly("f", "d", "a", "b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storedPrioritiesAreDeliveredAfterTheTopicShrinks(boolean restarts) throws Exception {
+        ok(new CreateTopic(new TopicConfig(TOPIC, 10, 10, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
+        assertThat(List.of(send("low", 0), send("middle", 1), send("top", 9))).containsExactly(0, 1, 9);
+
+        createTopic("PRIORITY");
+        if (restarts) {
+            broker.close();
+            broker = rig.broker(directory);
+        }
+
+        assertThat(pop(32)).containsExactly("top", "middle", "low");
+    }
+
     @Test
     void aRetryKeepsItsPriorityThroughARestart() throws Exception {
         send("urgent", 2);
@@ -83,7 +104,7 @@ class PriorityTest {
 
     @Test
     void anUrgentMessageOvertakesABacklog() throws Exception {
-        int batches = Boolean.getBoolean("long.runs") ? 1_000 : 5;
+        int batches = Soak.count(5, 1_000);
         ByteBuffer batch = ByteBuffer.allocate(23_000);
         while (batch.hasRemaining()) {
             batch.putInt(23)

@@ -176,12 +176,22 @@ final class LiteDelivery {
         boolean wanted = poll.isWanted();
         CompletableFuture<?>[] changes = names.stream()
                 .filter(name -> wanted && name.examined > 0)
-                .map(name -> (name.offer.exhausted() && !name.found.isEmpty() ? deadLetter(name) : lease(name, hold))
-                        .whenComplete((done, refusal) -> name.stalled |= refusal != null))
+                .map(name -> commit(name, hold).whenComplete((done, refusal) -> name.stalled |= refusal != null))
                 .toArray(CompletableFuture<?>[]::new);
         context.log().flush();
         CompletableFuture<?> unused = CompletableFuture.allOf(changes)
                 .whenCompleteAsync((done, refusal) -> finish(hold, refusal), context.loop());
+    }
+
+    private CompletableFuture<?> commit(Progress name, LiteChange.Hold hold) {
+        Offer offer = name.offer;
+        for (LiteLease.Slot slot : offer.blocked()) {
+            long popTime = Objects.requireNonNull(offer.lease()).popTime();
+            CompletableFuture<Boolean> unused = context.log()
+                    .add(new LiteChange.Extend(
+                            offer.key(), slot.offset(), popTime, slot.visibleAt(), true, slot.visibleAt()));
+        }
+        return offer.exhausted() && !name.found.isEmpty() ? deadLetter(name) : lease(name, hold);
     }
 
     private CompletableFuture<?> lease(Progress name, LiteChange.Hold hold) {

@@ -140,7 +140,7 @@ final class LiteExpiry {
     }
 
     private CompletableFuture<Void> expire(Parent parent, Set<String> wildcards, int from) {
-        long now = context.clock().wallMillis();
+        long now = context.source().expiryMillis(context.clock().wallMillis());
         long cutoff = cutoffMillis(parent.topic, now);
         Map<LiteChange.Expire, Long> expired = new LinkedHashMap<>();
         synchronized (context.state()) {

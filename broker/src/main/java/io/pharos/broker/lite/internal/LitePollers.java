@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A master's {@link LitePoller}s. It passes the changes of the state on to them. Runs on the loop, except as a listener. */
 final class LitePollers implements LiteState.Listener {
     private final LiteContext context;
+    private final LiteSubscriptions subscriptions;
 
     /** By topic and group. */
     private final Map<String, Map<String, LitePoller>> pollers = new ConcurrentHashMap<>();
@@ -24,7 +25,8 @@ final class LitePollers implements LiteState.Listener {
 
     private record Event(String topic, @Nullable String group, int id) {}
 
-    LitePollers(LiteContext context) {
+    LitePollers(LiteContext context, LiteSubscriptions subscriptions) {
+        this.subscriptions = subscriptions;
         this.context = context;
     }
 
@@ -62,7 +64,10 @@ final class LitePollers implements LiteState.Listener {
 
     @Override
     public void evicted(LiteChange.Client client, String name) {
-        execute(() -> context.rules().notifyEvicted(new NotifyUnsubscribeLite(client.id(), client.group(), name)));
+        execute(() -> {
+            subscriptions.evicted(client, name);
+            context.rules().notifyEvicted(new NotifyUnsubscribeLite(client.id(), client.group(), name));
+        });
     }
 
     private void execute(Runnable task) {

@@ -133,9 +133,10 @@ public final class LiteQueries {
         json.writeNumberField("ttl", LiteTopics.expirationMinutes(LiteAdmin.requireParent(context, query.topic())));
         json.writeStringField("topic", query.topic());
         writeTexts(json, "groups", context.rules().groupsOf(query.topic()).keySet());
-        json.writeNumberField("lmqNum", context.state().totals().names());
-        json.writeNumberField(
-                "liteTopicCount", context.state().view(query.topic()).names.size());
+        // Apache RocketMQ counts the names of all parents in lmqNum, but the caller needs a right only on this one.
+        int names = context.state().view(query.topic()).names.size();
+        json.writeNumberField("lmqNum", names);
+        json.writeNumberField("liteTopicCount", names);
     }
 
     private void name(LiteQuery query, JsonGenerator json) throws IOException {

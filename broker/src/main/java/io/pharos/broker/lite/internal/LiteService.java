@@ -101,8 +101,8 @@ public final class LiteService implements MasterService {
                 "waiting_lite_pops",
                 (int) Math.min(1 << 20, setup.memory.heapBytes() / HEAP_PER_POLL),
                 RETAINED_PER_POLL);
-        pollers = new LitePollers(context);
         subscriptions = new LiteSubscriptions(context);
+        pollers = new LitePollers(context, subscriptions);
         expiry = new LiteExpiry(context, () -> master, () -> setup.touch.accept(log));
     }
 

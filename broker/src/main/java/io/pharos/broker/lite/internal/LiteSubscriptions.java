@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +25,16 @@ import org.jspecify.annotations.Nullable;
 final class LiteSubscriptions {
     private static final int NAMES_PER_CHANGE = 200;
 
+    /** The gRPC SDKs renew their subscriptions every 30 seconds. */
+    private static final long MAX_SILENCE_MILLIS = 45_000;
+
     private final LiteContext context;
 
     /** When each client with subscriptions last popped or subscribed. */
     private final Map<LiteChange.Client, Long> heardNanos = new HashMap<>();
+
+    /** When clients lost names to others, until their next renewal or the timeout of a subscription. */
+    private final Map<LiteChange.Client, Map<String, Long>> evictions = new HashMap<>();
 
     /** Subscriptions on their way through the log. */
     private final AtomicInteger unconfirmed = new AtomicInteger();
@@ -65,10 +72,15 @@ final class LiteSubscriptions {
                             settings.resetOnUnsubscribe(),
                             changes);
                 case COMPLETE_ADD -> {
-                    added.removeIf(name ->
-                            settings.exclusive() && !subscribers.clientsOf(name).isEmpty() && lost.add(name));
+                    List<String> held = added.stream()
+                            .filter(name -> settings.exclusive()
+                                    && !subscribers.clientsOf(name).isEmpty())
+                            .toList();
+                    List<String> abandoned = arbitrate(client, held, subscribers, lost);
+                    added.removeAll(Set.copyOf(held));
                     List<String> removed = without(own, named);
-                    checkCapacity(client, named.size() - lost.size(), added.size() - removed.size(), settings);
+                    int more = added.size() + abandoned.size() - removed.size();
+                    checkCapacity(client, own.size() + more, more, settings);
                     unsubscribe(client, removed, false, changes);
                     subscribe(
                             client,
@@ -76,11 +88,42 @@ final class LiteSubscriptions {
                             settings.exclusive() ? LiteChange.Claim.YIELD : LiteChange.Claim.SHARE,
                             settings,
                             changes);
+                    subscribe(client, abandoned, claimOf(settings, true), settings, changes);
                 }
                 case COMPLETE_REMOVE -> unsubscribe(client, own, false, changes);
             }
         }
         return commit(client, changes, settings).thenApply(done -> lost);
+    }
+
+    /**
+     * Decides on the names of a client's periodic renewal that another client holds exclusively. Unless this broker has evicted the
+     * client, it has missed a subscription that may be the newer one. The client then keeps the name, and gets it here when the holder
+     * learns of its eviction from another broker, or stays silent.
+     *
+     * @param lost receives the names that the client must give up
+     * @return the names whose holders are silent
+     */
+    private List<String> arbitrate(
+            LiteChange.Client client, List<String> held, Subscribers subscribers, List<String> lost) {
+        Map<String, Long> evictedFrom = Objects.requireNonNullElse(evictions.remove(client), Map.of());
+        List<String> abandoned = new ArrayList<>();
+        for (String name : held) {
+            if (subscribers.clientsOf(name).stream()
+                    .map(holder -> new LiteChange.Client(client.group(), client.topic(), holder))
+                    .allMatch(holder -> silentMillis(holder) > MAX_SILENCE_MILLIS)) {
+                abandoned.add(name);
+            } else if (evictedFrom.containsKey(name)) {
+                lost.add(name);
+            }
+        }
+        return abandoned;
+    }
+
+    void evicted(LiteChange.Client client, String name) {
+        evictions
+                .computeIfAbsent(client, first -> new HashMap<>())
+                .put(name, context.clock().monotonicNanos());
     }
 
     /** An offset option overrides the reset of an eviction. */
@@ -197,6 +240,8 @@ final class LiteSubscriptions {
     void expire() {
         long now = context.clock().monotonicNanos();
         long timeout = TimeUnit.MILLISECONDS.toNanos(context.rules().limits().subscriptionTimeoutMillis());
+        evictions.values().forEach(names -> names.values().removeIf(nanos -> now - nanos > timeout));
+        evictions.values().removeIf(Map::isEmpty);
         Map<LiteChange.Client, Long> before = new HashMap<>(heardNanos);
         heardNanos.clear();
         List<LiteChange> changes = new ArrayList<>();
@@ -231,5 +276,6 @@ final class LiteSubscriptions {
     /** A new master gives every client the whole timeout. */
     void reset() {
         heardNanos.clear();
+        evictions.clear();
     }
 }

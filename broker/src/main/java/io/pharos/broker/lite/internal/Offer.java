@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lease the group's unacknowledged messages in it
  * @param candidates in the order of their offsets
+ * @param blocked the messages of the last delivery after its first unacknowledged one, for which that delivery must not count
  * @param exhausted whether the only candidate has used up its retries, and becomes a dead letter
  */
 record Offer(
@@ -19,6 +20,7 @@ record Offer(
         long cursor,
         @Nullable LiteLease lease,
         List<Candidate> candidates,
+        List<LiteLease.Slot> blocked,
         boolean exhausted) {
     /** {@code entry} is null if retention has deleted the message. If it is a new one, so are all before it. */
     record Candidate(long offset, int retries, @Nullable IndexEntry entry) {}
@@ -34,8 +36,9 @@ record Offer(
         LiteLease lease = cursors.lease(id);
         List<Candidate> candidates = new ArrayList<>();
         boolean exhausted = false;
-        for (LiteLease.Slot slot : lease == null ? List.<LiteLease.Slot>of() : lease.slots()) {
-            int retries = LiteChange.Deliver.retries(slot, repeats);
+        List<LiteLease.Slot> slots = lease == null ? List.of() : lease.slots();
+        for (LiteLease.Slot slot : slots) {
+            int retries = LiteChange.Deliver.retries(slot, repeats || !candidates.isEmpty());
             if (exhausted || candidates.size() == max || (retries > maxRetries && !candidates.isEmpty())) {
                 break;
             }
@@ -62,6 +65,10 @@ record Offer(
                 cursor,
                 lease,
                 candidates,
+                slots.stream()
+                        .skip(1)
+                        .filter(slot -> !repeats && slot.visibleAt() != 0 && !slot.suspended())
+                        .toList(),
                 exhausted);
     }
 }

@@ -16,6 +16,10 @@ final class Leases {
     private static final int BLOCK = 64;
     private static final int MIN_CAPACITY = 8;
     private static final int REMOVED = -1;
+
+    /** A bit beside the attempts. */
+    private static final int SUSPENDED = 1 << 30;
+
     private static final long NEVER = Long.MAX_VALUE;
     private static final long[] NONE = new long[0];
 
@@ -62,7 +66,23 @@ final class Leases {
 
     /** Replaces the lease at the same offset. */
     void replace(Lease lease) {
-        set(slotOf(lease.offset()), lease);
+        int slot = slotOf(lease.offset());
+        int mark = popTimes[slot] == lease.popTime() ? attempts[slot] & SUSPENDED : 0;
+        set(slot, lease);
+        attempts[slot] |= mark;
+    }
+
+    /**
+     * Marks whether a consumer has suspended a delivery, and returns whether that is a change. The mark is not stored, so a new
+     * master may grant one retry more.
+     */
+    boolean markSuspended(long offset, long popTime, boolean isSuspended) {
+        int slot = slotOf(offset);
+        if (slot < 0 || popTimes[slot] != popTime || ((attempts[slot] & SUSPENDED) != 0) == isSuspended) {
+            return false;
+        }
+        attempts[slot] ^= SUSPENDED;
+        return true;
     }
 
     /** There must be a lease at the offset. */
@@ -133,7 +153,7 @@ final class Leases {
                 out.number(offsets[slot] - offset)
                         .number(popTimes[slot] - popTime)
                         .number(visibleAts[slot] - visibleAt)
-                        .number(attempts[slot]);
+                        .number(attempts[slot] & ~SUSPENDED);
                 offset = offsets[slot];
                 popTime = popTimes[slot];
                 visibleAt = visibleAts[slot];
@@ -159,7 +179,7 @@ final class Leases {
     }
 
     private Lease at(int slot) {
-        return new Lease(offsets[slot], popTimes[slot], visibleAts[slot], attempts[slot]);
+        return new Lease(offsets[slot], popTimes[slot], visibleAts[slot], attempts[slot] & ~SUSPENDED);
     }
 
     private void set(int slot, Lease lease) {

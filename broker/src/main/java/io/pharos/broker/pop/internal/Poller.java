@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class Poller implements LongPoll {
 
     // Used only by the running thread.
     private long alignedNanos;
-    private int rotation = ThreadLocalRandom.current().nextInt(1 << 16);
+    private int rotation;
 
     /** {@code onRetired} is called when it has no polls left, and accepts no more. */
     Poller(GroupTopic key, PopContext context, LongPollQuota quota, Consumer<Poller> onRetired) {
@@ -59,6 +59,9 @@ final class Poller implements LongPoll {
         this.context = context;
         this.quota = quota;
         this.onRetired = onRetired;
+        // Short-lived pollers must not all start at one queue. The seed comes from the clock, so that a simulation is
+        // repeatable.
+        rotation = new SplittableRandom(context.setup().clock().monotonicNanos()).nextInt(1 << 16);
     }
 
     /** The group's topic, and the topic of its retries. */

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.state.internal.UnknownStateException;
 import java.util.List;
 
 /**
@@ -25,7 +26,7 @@ sealed interface PopChange {
             case ACK -> new Ack(in.queue(), in.numbers(), in.number());
             case EXTEND -> new Extend(in.queue(), in.number(), in.number(), in.number(), in.number() != 0);
             case FORGET -> new Forget(in.text(), in.text());
-            default -> throw new IllegalArgumentException("unknown kind of pop record: " + kind);
+            default -> throw UnknownStateException.ofKind("pop", kind);
         };
     }
 

@@ -110,6 +110,11 @@ final class PopPlan {
     private void addDue(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {
         int maxRetries = context.rules().maxRetries(key.group());
         List<Popped.Delivery> again = new ArrayList<>();
+        boolean isOrderedRetry = poll.request().ordered() && !offer.repeated();
+        if (isOrderedRetry
+                && !queue.changeBlockedLeases(blocked -> submit(queue, offer, uncount(key, blocked), false))) {
+            return;
+        }
         for (Lease lease : offer.due()) {
             ReadResult found = bytes < MAX_BYTES ? read(key, lease.offset(), 1, TagFilter.ALL) : null;
             if (found == null) {
@@ -121,7 +126,9 @@ final class PopPlan {
                 continue;
             }
             MessageRecord record = Records.of(found.buffers().get(0)).get(0);
-            int retries = offer.repeated() ? Math.max(0, lease.attempts() - 1) : lease.attempts();
+            boolean wasBlocked =
+                    isOrderedRetry && lease.offset() > offer.due().get(0).offset();
+            int retries = offer.repeated() || wasBlocked ? Math.max(0, lease.attempts() - 1) : lease.attempts();
             if (retries <= maxRetries || offer.repeated() || queue.pollRefusedDeadLetter(lease.offset())) {
                 again.add(new Popped.Delivery(key, record, retries));
                 popTime = Math.max(popTime, lease.popTime() + 1);
@@ -140,6 +147,11 @@ final class PopPlan {
             parts.add(new Part(key, queue, offer, -1, again));
             messages += again.size();
         }
+    }
+
+    /** The consumer could not go past the first message, so the last delivery does not count for the others. */
+    private static PopChange.Extend uncount(GroupQueue key, Lease blocked) {
+        return new PopChange.Extend(key, blocked.offset(), blocked.popTime(), blocked.visibleAt(), true);
     }
 
     private void addNew(GroupQueue key, PopQueue queue, PopQueue.Offer offer) throws IOException {

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class PopQueue {
     private long reservedCursor;
     private final Set<Long> reservedLeases = new HashSet<>();
     private int pendingDeliveries;
+    private int pendingExtensions;
 
     /** Messages whose dead letter was refused, and which go to a consumer once more. Not stored. */
     private final Set<Long> refusedDeadLetters = new HashSet<>();
@@ -149,6 +151,36 @@ final class PopQueue {
         int attempts = change.suspend() ? Math.max(0, old.attempts() - 1) : old.attempts();
         leases.replace(new Lease(old.offset(), old.popTime(), change.visibleAt(), attempts));
         return true;
+    }
+
+    /** A consumer's change of an invisible time is about to be queued. {@link #endExtension} must follow. */
+    synchronized void beginExtension() {
+        pendingExtensions++;
+    }
+
+    synchronized void endExtension() {
+        pendingExtensions--;
+    }
+
+    /**
+     * Queues a change for each lease after the first whose last delivery counts toward its retry limit. Such a change repeats the
+     * lease's expiry time, so it would undo a consumer's extension that is ahead of it in the log. The lock keeps new ones behind it.
+     *
+     * @return false, without any change, while an extension is pending
+     */
+    synchronized boolean changeBlockedLeases(Consumer<Lease> queueChange) {
+        List<Lease> blocked =
+                leases.stream().skip(1).filter(lease -> lease.attempts() > 0).toList();
+        if (pendingExtensions > 0 && !blocked.isEmpty()) {
+            return false;
+        }
+        blocked.forEach(queueChange);
+        return true;
+    }
+
+    /** See {@link Leases#markSuspended}. */
+    synchronized boolean markSuspended(long offset, long popTime, boolean isSuspended) {
+        return leases.markSuspended(offset, popTime, isSuspended);
     }
 
     synchronized void deadLetterRefused(long offset) {

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -242,8 +243,18 @@ public final class PopService implements MasterService {
             throw invalidReceipt(key, offset, "the message is already acknowledged");
         }
         long visibleAt = context.setup().clock.wallMillis() + invisibleMillis;
+        PopQueue queue = Objects.requireNonNullElseGet(context.state().find(key), () -> new PopQueue(0));
+        // Each suspending change takes one delivery off the count, and a consumer may suspend one delivery many times.
+        boolean uncounts = suspend && queue.markSuspended(offset, popTime, true);
+        queue.beginExtension();
         return context.log()
-                .commit(new PopChange.Extend(key, offset, popTime, visibleAt, suspend))
+                .commit(new PopChange.Extend(key, offset, popTime, visibleAt, uncounts))
+                .whenComplete((applied, failure) -> {
+                    queue.endExtension();
+                    if (uncounts && !Boolean.TRUE.equals(applied)) {
+                        queue.markSuspended(offset, popTime, false);
+                    }
+                })
                 .thenApply(applied -> {
                     if (!applied) {
                         throw invalidReceipt(key, offset, "the message was acknowledged or delivered again");

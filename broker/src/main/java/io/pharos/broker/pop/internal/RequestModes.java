@@ -3,6 +3,7 @@ package io.pharos.broker.pop.internal;
 import io.pharos.base.FileOps;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.broker.table.TableFile;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.SetRequestMode;
@@ -79,7 +80,7 @@ public final class RequestModes implements StateComponent {
     @Override
     public void apply(ByteBuffer change, long offset) {
         ByteBuffer content = change.slice();
-        if (content.get() == SET) {
+        if (UnknownStateException.requireKnown("request mode", content.get(), SET, DELETE_GROUP) == SET) {
             put(SetRequestMode.decode(content));
         } else {
             String group = StandardCharsets.UTF_8.decode(content).toString();

@@ -8,6 +8,8 @@ import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.lite.LiteSubscription;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients subscribe, pop, acknowledge and suspend at random, while commits fail, reads fail and the broker crashes. Each name
  * must keep its order, have one holder, and lose no message.
  */
+@Tag(Tags.SCALED)
 class LiteModelTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
     private static final List<String> CLIENTS = List.of("x", "y", "z");
@@ -60,7 +64,7 @@ class LiteModelTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Boolean.getBoolean("long.runs") ? 300 : 9);
+        return Soak.seeds(9, 300);
     }
 
     @ParameterizedTest

@@ -98,6 +98,59 @@ class LiteServiceTest {
     }
 
     @Test
+    void messagesAfterAFailingOneKeepTheirRetries() throws IOException {
+        send("a0", "a1", "a2", "a3");
+        pop();
+        world.settled(
+                world.service.ack(LiteWorld.receipt(last, last.deliveries().get(0))));
+        for (int retries = 1; retries <= LiteWorld.MAX_RETRIES; retries++) {
+            pass(Duration.ofHours(1));
+            assertThat(pop("x", retries == 2 ? 2 : 32, null)).startsWith("a1" + "!".repeat(retries), "a2");
+            world.crash(0);
+        }
+        pass(Duration.ofHours(1));
+
+        assertThat(pop()).containsExactly("a2", "a3");
+        assertThat(world.deadLetters).containsExactly("a1");
+    }
+
+    @Test
+    void subscriberThatThisBrokerMissedGetsTheNameOfASilentHolder() throws IOException {
+        world.settings = new LiteGroup(LiteWorld.TOPIC, true, false, false, 100, false);
+        send("a0");
+        world.crash(0);
+        maintain();
+
+        assertThat(world.settled(world.subscribe(COMPLETE_ADD, "y", List.of("a"))))
+                .as("names that y must give up")
+                .isEmpty();
+        pass(Duration.ofSeconds(46));
+        assertThat(world.settled(world.subscribe(COMPLETE_ADD, "y", List.of("a"))))
+                .isEmpty();
+
+        assertThat(pop("y", 32, null)).containsExactly("a0");
+    }
+
+    @Test
+    void subscriberThatThisBrokerMissedWaitsUntilALiveHolderGivesTheNameUp() {
+        world.settings = new LiteGroup(LiteWorld.TOPIC, true, false, false, 100, false);
+        send("a0");
+        maintain();
+        for (int renewal = 0; renewal < 3; renewal++) {
+            pass(Duration.ofSeconds(30));
+            world.settled(world.subscribe(COMPLETE_ADD, "x", List.of("a", "b")));
+            assertThat(world.settled(world.subscribe(COMPLETE_ADD, "y", List.of("a"))))
+                    .isEmpty();
+            assertThat(pop("y", 32, null)).isEmpty();
+        }
+
+        world.settled(world.subscribe(COMPLETE_ADD, "x", List.of("b")));
+        world.settled(world.subscribe(COMPLETE_ADD, "y", List.of("a")));
+
+        assertThat(pop("y", 32, null)).containsExactly("a0");
+    }
+
+    @Test
     void aSuspensionWakesAWaitingPopAndCountsNoRetry() {
         send("a0");
         pop();
@@ -218,6 +271,17 @@ class LiteServiceTest {
         send("a0 again");
         assertThat(pop()).containsExactly("a0 again");
         assertThat(last.deliveries().get(0).offset()).isZero();
+    }
+
+    @Test
+    void aClockJumpExpiresNoName() {
+        world.holdClockJumps(Duration.ofDays(1));
+        send("a0");
+        world.clock.jumpWallTo(world.clock.wallMillis() + Duration.ofDays(730).toMillis());
+
+        maintain();
+
+        assertThat(world.service.names()).isOne();
     }
 
     @Test

@@ -309,11 +309,20 @@ final class LiteWorld implements LiteRules, AutoCloseable {
         store.close();
     }
 
+    void holdClockJumps(Duration hold) {
+        store.expiry().holdClockJumps(hold);
+    }
+
     private final class Source implements QueueSource {
         private final QueueSource local;
 
         Source(QueueSource local) {
             this.local = local;
+        }
+
+        @Override
+        public long expiryMillis(long wallMillis) {
+            return local.expiryMillis(wallMillis);
         }
 
         @Override

@@ -10,6 +10,8 @@ import io.pharos.broker.client.FakeConnection;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Seeded runs of pops, acknowledgements, failed commits, crashes and clock moves against a model of the promises. */
+@Tag(Tags.SCALED)
 class PopModelTest {
     private static final PopService.Limits ROOMY = new PopService.Limits(1_000_000, 100, 10_000);
     private static final int STEPS = 4_000;
@@ -64,7 +68,7 @@ class PopModelTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Boolean.getBoolean("long.runs") ? 600 : 24);
+        return Soak.seeds(24, 600);
     }
 
     @AfterEach
@@ -260,5 +264,27 @@ class PopModelTest {
                 () -> true);
         world.settle();
         return result;
+    }
+
+    @Test
+    void orderedRetryKeepsAnExtensionThatIsNotConfirmedYet() throws IOException {
+        world = new PopWorld(directory, ROOMY);
+        ordered = true;
+        wanted.addAll(List.of(world.send(0, "Aa"), world.send(0, "Aa")));
+        pop(2, 1_000, 0);
+        world.settle();
+        Holding second = receipts.get(1);
+        CompletableFuture<Long> extension =
+                world.service.changeInvisibleTime(second.queue, second.offset, second.popTime, 5_000, false);
+        world.timer.advance(Duration.ofSeconds(1));
+
+        pop(2, 1_000, 10_000);
+        world.settle();
+
+        assertThat(extension).isCompletedWithValue(second.popTime + 5_000);
+        assertThat(redeliveries).isZero();
+        world.timer.advance(Duration.ofMillis(4_100));
+        world.settle();
+        assertThat(redeliveries).isEqualTo(2);
     }
 }

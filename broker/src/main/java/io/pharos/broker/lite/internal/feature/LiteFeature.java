@@ -17,6 +17,7 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.lite.internal.LiteAdmin;
 import io.pharos.broker.lite.internal.LiteHandlers;
+import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.lite.internal.LiteQueries;
 import io.pharos.broker.lite.internal.LiteRules;
 import io.pharos.broker.lite.internal.LiteSends;
@@ -161,6 +162,10 @@ public final class LiteFeature implements Feature, LiteRules {
     public void maintain() {
         service.maintain();
         admin.measure();
+    }
+
+    public LiteProgress progress() {
+        return new LiteProgress(service);
     }
 
     private void enterQueries(Contributions broker) {

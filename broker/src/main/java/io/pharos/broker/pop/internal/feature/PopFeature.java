@@ -283,17 +283,29 @@ public final class PopFeature implements Feature, PopRules, PopProgress {
         }
         List<GroupQueue> queues = new ArrayList<>(known.readQueues());
         // Stored messages stay readable when their topic shrinks.
-        for (int id = 0; id < known.readQueues() || store.hasQueue(topic, id); id++) {
-            queues.add(new GroupQueue(group, topic, id));
+        int limit = Math.max(known.readQueues(), store.queueIdLimit(topic));
+        for (int id = 0; id < limit; id++) {
+            if (id < known.readQueues() || store.hasQueue(topic, id)) {
+                queues.add(new GroupQueue(group, topic, id));
+            }
         }
         // Resent dead letters, and retries that Apache RocketMQ left in a store that was taken over.
         for (int flag = 1; flag <= 2; flag++) {
             String retries = PopReceipt.storedTopic(group, topic, flag);
-            if (topics.find(retries) != null && !groups.contains(retries.substring(Names.RETRY.length()))) {
+            if (topics.find(retries) != null && (flag == 2 || ownsLegacyRetries(group, retries))) {
                 queues.add(new GroupQueue(group, retries, 0));
             }
         }
         return queues;
+    }
+
+    /**
+     * {@code %RETRY%a_b} may hold the retries of group a in topic b, or those of a group a_b, which may be deleted. Apache
+     * RocketMQ gives the popping group an offset there with its first retry ({@code PopReviveService.initPopRetryOffset}).
+     */
+    private boolean ownsLegacyRetries(String group, String retries) {
+        return !groups.contains(retries.substring(Names.RETRY.length()))
+                && offsets.find(group, retries, 0).isPresent();
     }
 
     @Override
