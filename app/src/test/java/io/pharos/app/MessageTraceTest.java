@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.LiteConsumer;
 import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
@@ -90,8 +91,8 @@ class MessageTraceTest {
 
         commit("behind", topic, 0);
         commit("offline", topic, 1);
-        commit("done", topic, 1);
-        cluster.join(broker, "done", "c1", "CLUSTERING", Subscription.toTags(topic, "paid || new", 1));
+        commit("late", topic, 1);
+        cluster.join(broker, "late", "c1", "CLUSTERING", Subscription.toTags(topic, "paid || new", 1));
         cluster.join(broker, "picky", "c2", "CLUSTERING", Subscription.toTags(topic, "new", 1));
         cluster.join(broker, "radio", "c3", "BROADCASTING", Subscription.toTags(topic, "*", 1));
         try (PollConsumer slow = client.consumer("slow")
@@ -109,12 +110,12 @@ class MessageTraceTest {
                     .contains(
                             "Message " + id,
                             "now pending behind",
-                            "now consumed done",
+                            "now passed late",
                             "now passed offline",
                             "now filtered out picky",
                             "now unknown radio",
-                            "now held slow",
-                            "now filtered out sql"));
+                            "now held slow")
+                    .containsPattern("now (filtered out|passed) sql a .*does not match"));
         }
     }
 
@@ -157,6 +158,28 @@ class MessageTraceTest {
             consumer.ack(message);
 
             assertThat(trace(topic, id)).containsPattern("now (consumed|passed) poppers");
+        }
+    }
+
+    @Test
+    void liteGroupHasTheStateOfItsName() {
+        cluster.ok("topic create chats -q 1 --attribute message.type=LITE");
+        cluster.ok("group create gateways --attribute lite.bind.topic=chats");
+        List<String> ids = Stream.of("alice", "alice", "bob")
+                .map(name -> producer.send(Message.of("chats", "x").withLiteTopic(name))
+                        .messageId())
+                .toList();
+        try (LiteConsumer consumer = client.consumer("gateways").startLite("chats")) {
+            consumer.subscribe("alice");
+            PoppedMessage first =
+                    consumer.receive(1, Duration.ofHours(1), TIMEOUT).get(0);
+            awaitTrace("chats", ids.get(0), "now held gateways");
+
+            consumer.ack(first);
+
+            awaitTrace("chats", ids.get(0), "now passed gateways a acknowledged");
+            awaitTrace("chats", ids.get(1), "now pending gateways");
+            awaitTrace("chats", ids.get(2), "now pending gateways");
         }
     }
 

@@ -11,6 +11,10 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.LiteGroup;
+import io.pharos.protocol.broker.QueryConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -19,6 +23,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Lists dead letters and resends them to their group's retry topic, so that no other group receives them again. A queue
@@ -27,9 +33,16 @@ import java.util.Optional;
 public final class DeadLetters {
 
     private final Discovery discovery;
+    private final boolean allowsOtherGroups;
 
     public DeadLetters(AdminClient client) {
+        this(client, false);
+    }
+
+    /** {@code allowsOtherGroups} is whether the dead letters of a lite group are resent although other groups receive them too. */
+    public DeadLetters(AdminClient client, boolean allowsOtherGroups) {
         this.discovery = new Discovery(client);
+        this.allowsOtherGroups = allowsOtherGroups;
     }
 
     /** A group's dead letters on one broker: those not yet resent, and all that are retained. */
@@ -47,13 +60,26 @@ public final class DeadLetters {
     /** The oldest dead letters of a group that have not been resent. */
     public Partial<List<StoredMessage>> list(String group, int limit) {
         OldestMessages found = new OldestMessages(limit);
-        requireGroup(group);
+        ResourceNames.checkGroup(group);
+        discovery.locate(Scope.ALL, "group", group, broker -> groupsOrAssumed(broker, group));
         return discovery
                 .query(Scope.ALL, broker -> {
                     cursors(broker, group, false).forEach(cursor -> found.scan(broker, cursor, 0, Long.MAX_VALUE));
                     return broker;
                 })
                 .map(searched -> found.list());
+    }
+
+    /** A caller that may not list the groups cannot be told of a misspelt one. */
+    private static Map<String, GroupConfig> groupsOrAssumed(BrokerClient broker, String group) {
+        try {
+            return broker.groups();
+        } catch (AdminException refused) {
+            if (!refused.isMissingRight()) {
+                throw refused;
+            }
+            return Map.of(group, GroupConfig.of(group));
+        }
     }
 
     /** Throws, suggesting the nearest name, if no broker has the group. */
@@ -71,14 +97,14 @@ public final class DeadLetters {
                         return "0 resent";
                     }
                     BrokerClient target = targetFor(broker, group);
+                    String topic = topicFor(target, group);
                     broker.putGroup(GroupConfig.of(ResourceNames.RESEND_GROUP));
                     long resent = 0;
                     for (int queueId = 0; queueId < cursors.size(); queueId++) {
                         QueueCursor cursor = cursors.get(queueId);
                         while (cursor.hasNext()) {
                             for (MessageRecord record : cursor.next()) {
-                                Resender.send(target, Names.RETRY + group, record, 0, 0)
-                                        .verify();
+                                Resender.send(target, topic, record, 0, 0).verify();
                                 resent++;
                             }
                             broker.commit(
@@ -97,18 +123,40 @@ public final class DeadLetters {
         for (Map.Entry<BrokerClient, Optional<MessageRecord>> match :
                 matches.value().entrySet()) {
             if (match.getValue().isPresent()) {
-                Resender.send(
-                                targetFor(match.getKey(), group),
-                                Names.RETRY + group,
-                                match.getValue().get(),
-                                0,
-                                0)
+                BrokerClient target = targetFor(match.getKey(), group);
+                Resender.send(target, topicFor(target, group), match.getValue().get(), 0, 0)
                         .verify();
                 return new Outcome(match.getKey().name(), true, "1 resent");
             }
         }
         matches.requireComplete();
         throw AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+    }
+
+    /** A lite group reads no retry topic, so its dead letters go back to their names in the parent. */
+    private String topicFor(BrokerClient target, String group) {
+        Map<String, GroupConfig> groups = target.groups();
+        LiteGroup lite = LiteGroup.of(groups.get(group));
+        if (lite == null) {
+            return Names.RETRY + group;
+        }
+        Set<String> others = new TreeSet<>();
+        groups.forEach((name, config) -> {
+            LiteGroup other = LiteGroup.of(config);
+            if (other != null && other.topic().equals(lite.topic())) {
+                others.add(name);
+            }
+        });
+        target.offsets().entries().keySet().stream()
+                .filter(reader -> reader.topic().equals(lite.topic()))
+                .forEach(reader -> others.add(reader.group()));
+        others.remove(group);
+        if (!others.isEmpty() && !allowsOtherGroups) {
+            throw AdminException.rejected("the dead letters of a lite group go back to topic " + lite.topic()
+                    + ", so the groups " + String.join(", ", others) + " would receive them again; to accept that, run"
+                    + " 'pharos dlq resend " + group + " --all-groups'");
+        }
+        return lite.topic();
     }
 
     /** The broker that holds the dead letters or, if it is being drained, another broker of the group. */
@@ -127,7 +175,7 @@ public final class DeadLetters {
                         "writes are stopped on every broker of group " + group + "; see 'pharos doctor'"));
     }
 
-    private static Optional<MessageRecord> find(BrokerClient broker, String group, String id) {
+    private Optional<MessageRecord> find(BrokerClient broker, String group, String id) {
         for (QueueCursor cursor : cursors(broker, group, true)) {
             while (cursor.hasNext()) {
                 for (MessageRecord record : cursor.next()) {
@@ -141,21 +189,32 @@ public final class DeadLetters {
     }
 
     /** One cursor for each queue, ending at its current end: a message that fails again is not resent in a loop. */
-    private static List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
-        TopicConfig topic = broker.topics().get(Names.DEAD_LETTERS + group);
+    private List<QueueCursor> cursors(BrokerClient broker, String group, boolean includeResent) {
+        String name = Names.DEAD_LETTERS + group;
+        TopicConfig topic = discovery.readableTopics(broker, name).get(name);
         if (topic == null) {
             return List.of();
         }
-        OffsetTable offsets = broker.offsets();
         List<QueueCursor> cursors = new ArrayList<>();
         for (QueueRange range : broker.ranges(topic)) {
             int queueId = cursors.size();
-            long start = includeResent
-                    ? range.min()
-                    : offsets.marker(ResourceNames.RESEND_GROUP, topic.name(), queueId, range);
-            cursors.add(new QueueCursor(broker, topic.name(), queueId, start, range.max()));
+            long start = includeResent ? range.min() : resentUpTo(broker, name, queueId, range);
+            cursors.add(new QueueCursor(broker, name, queueId, start, range.max()));
         }
         return cursors;
+    }
+
+    /** Asks for the one offset, because the table of all offsets needs a right on the cluster. */
+    private static long resentUpTo(BrokerClient broker, String topic, int queueId, QueueRange range) {
+        Command response = broker.call(
+                new QueryConsumerOffset(ResourceNames.RESEND_GROUP, topic, queueId, false),
+                ResponseCode.QUERY_NOT_FOUND);
+        return response.code() == ResponseCode.SUCCESS
+                ? OffsetTable.marker(
+                        AdminClient.decode(broker.name(), response.ext(), QueryConsumerOffset.Answer::from)
+                                .offset(),
+                        range)
+                : range.min();
     }
 
     private static List<Count> countsOn(BrokerClient broker) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -23,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,23 +56,22 @@ public final class MessageFinder {
         requireText(id);
         OldestMessages found = new OldestMessages(MAX_ID_MATCHES);
         // Without _UNIQUE_KEY_QUERY, which Apache RocketMQ 5 includes in a signature and 4.9 leaves out.
-        return search(
-                topic,
-                found,
-                (broker, config) -> Stream.of(
-                                atOffset(broker, topic, id),
-                                indexed(
-                                        broker,
-                                        new QueryMessage(
-                                                topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, false)),
-                                waiting(broker, new FindWaitingMessages(topic, id, true)))
-                        .flatMap(records -> records)
-                        .filter(record -> id.equals(StoredMessage.idOf(record))
-                                || id.equalsIgnoreCase(StoredMessage.offsetIdOf(record)))
-                        .filter(record -> topic.equals(record.topic())
-                                || topic.equals(
-                                        MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)))
-                        .forEach(record -> found.offer(broker, record)));
+        QueryMessage query = new QueryMessage(topic, id, MAX_ID_MATCHES, 0, Long.MAX_VALUE, "U", null, false);
+        Predicate<MessageRecord> matches = record -> (id.equals(StoredMessage.idOf(record))
+                        || id.equalsIgnoreCase(StoredMessage.offsetIdOf(record)))
+                && (topic.equals(record.topic())
+                        || topic.equals(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC)));
+        return search(topic, found, (broker, config) -> {
+            Stream.concat(atOffset(broker, topic, id), waiting(broker, new FindWaitingMessages(topic, id, true)))
+                    .filter(matches)
+                    .forEach(record -> found.offer(broker, record));
+            // An id names one message, so the search of the tier ends once any broker has found it.
+            KeyPages.search(broker, query, count -> !found.list().isEmpty(), record -> {
+                if (matches.test(record)) {
+                    found.offer(broker, record);
+                }
+            });
+        });
     }
 
     public Partial<List<StoredMessage>> byKey(String topic, String key, TimeRange range, int limit) {
@@ -81,16 +80,15 @@ public final class MessageFinder {
         // The index has one-second resolution, and Apache RocketMQ compares only hashes.
         QueryMessage query = new QueryMessage(
                 topic, key, limit, Math.max(0, range.fromMillis() - 1000), range.toMillis(), "K", null, false);
-        return search(
-                topic,
-                found,
-                (broker, config) -> Stream.concat(
-                                indexed(broker, query).filter(record -> topic.equals(record.topic())),
-                                waiting(broker, new FindWaitingMessages(topic, key, false)))
-                        .filter(record -> hasKey(record, key))
-                        .filter(record ->
-                                record.storeMillis() >= range.fromMillis() && record.storeMillis() <= range.toMillis())
-                        .forEach(record -> found.offer(broker, record)));
+        Predicate<MessageRecord> matches = record -> hasKey(record, key)
+                && record.storeMillis() >= range.fromMillis()
+                && record.storeMillis() <= range.toMillis();
+        return search(topic, found, (broker, config) -> {
+            waiting(broker, new FindWaitingMessages(topic, key, false))
+                    .filter(matches)
+                    .forEach(record -> found.offer(broker, record));
+            indexed(broker, query, matches, found);
+        });
     }
 
     /** The oldest messages in a time range. */
@@ -114,7 +112,7 @@ public final class MessageFinder {
 
     private Partial<List<StoredMessage>> search(
             String topic, OldestMessages found, BiConsumer<BrokerClient, TopicConfig> search) {
-        return search(new TopicAdmin(client).locate(Scope.ALL, topic), found, search);
+        return search(new TopicAdmin(client).locateReadable(topic), found, search);
     }
 
     /** As {@link #byKey} on known brokers, without the messages that wait. */
@@ -122,12 +120,7 @@ public final class MessageFinder {
             Partial<Map<BrokerClient, TopicConfig>> brokers, String topic, String key, int limit) {
         OldestMessages found = new OldestMessages(limit);
         QueryMessage query = new QueryMessage(topic, key, limit, 0, Long.MAX_VALUE, "K", null, false);
-        return search(
-                brokers,
-                found,
-                (broker, config) -> indexed(broker, query)
-                        .filter(record -> topic.equals(record.topic()) && hasKey(record, key))
-                        .forEach(record -> found.offer(broker, record)));
+        return search(brokers, found, (broker, config) -> indexed(broker, query, record -> hasKey(record, key), found));
     }
 
     private Partial<List<StoredMessage>> search(
@@ -142,11 +135,13 @@ public final class MessageFinder {
                 .map(searched -> found.list());
     }
 
-    private Stream<MessageRecord> indexed(BrokerClient broker, QueryMessage query) {
-        return client
-                .find(broker.ref().address(), query, ResponseCode.QUERY_NOT_FOUND, QueueCursor::records)
-                .orElse(List.of())
-                .stream();
+    private static void indexed(
+            BrokerClient broker, QueryMessage query, Predicate<MessageRecord> matches, OldestMessages found) {
+        KeyPages.search(broker, query, count -> count >= query.maxNum(), record -> {
+            if (query.topic().equals(record.topic()) && matches.test(record)) {
+                found.offer(broker, record);
+            }
+        });
     }
 
     /** Apache RocketMQ, an older Pharos and a broker without a key index find none. */

@@ -2,7 +2,6 @@ package io.pharos.admin.internal.message;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -75,7 +74,7 @@ public final class MessageTracer {
     public Partial<List<MessageTrace>> trace(String topic, String key, boolean isId) {
         MessageFinder.requireText(key);
         TraceMessage request = new TraceMessage(topic, key, isId);
-        Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locate(Scope.ALL, topic);
+        Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locateReadable(topic);
         Partial<Map<BrokerClient, Optional<List<TraceEvent>>>> known = client.gather(
                 brokers.value().keySet(),
                 broker -> client.find(
@@ -86,6 +85,13 @@ public final class MessageTracer {
                 .forEach((broker, events) -> events.ifPresentOrElse(
                         found -> found.forEach(event -> all.add(broker.name(), event)),
                         () -> unsupported.add(broker.name())));
+        addCopiesElsewhere(
+                all,
+                request,
+                known.value().keySet().stream()
+                        .filter(broker -> !unsupported.contains(broker.name()))
+                        .toList());
+        all.steps.replaceAll((id, steps) -> PresentStates.reconcile(steps));
         if (!unsupported.isEmpty()) {
             addStored(all, request, unsupported);
         }
@@ -102,6 +108,24 @@ public final class MessageTracer {
                 .sorted(Comparator.comparing(trace -> trace.steps().get(0), byTime))
                 .toList();
         return new Partial<>(traces, brokers.failures()).plus(known.failures()).plus(all.failures);
+    }
+
+    /** An orderly consumer sends its dead letter to any broker. A broker finds such a copy only by its unique key. */
+    private void addCopiesElsewhere(Collected all, TraceMessage request, List<BrokerClient> brokers) {
+        for (String id : all.steps.keySet().stream().limit(MAX_MESSAGES).toList()) {
+            if (id.isEmpty() || (request.isId() && id.equals(request.key()))) {
+                continue;
+            }
+            List<MessageTrace.Step> steps = all.steps.getOrDefault(id, List.of());
+            Partial<Map<BrokerClient, List<TraceEvent>>> found = client.gather(
+                    brokers.stream()
+                            .filter(broker -> steps.stream()
+                                    .noneMatch(step -> step.broker().equals(broker.name())))
+                            .toList(),
+                    broker -> broker.read(new TraceMessage(request.topic(), id, true), TraceEvent::decode));
+            found.value().forEach((broker, events) -> events.forEach(event -> all.add(broker.name(), event)));
+            all.failures.addAll(found.failures());
+        }
     }
 
     /** For brokers that can only find a message. */
@@ -136,7 +160,7 @@ public final class MessageTracer {
     private void addReported(Collected all, TraceMessage request) {
         Partial<Map<BrokerClient, TopicConfig>> holders;
         try {
-            holders = new TopicAdmin(client).locate(Scope.ALL, traceTopic);
+            holders = new TopicAdmin(client).locateReadable(traceTopic);
         } catch (AdminException absent) {
             if (!traceTopic.equals(TraceRecord.DEFAULT_TOPIC)) {
                 throw absent;

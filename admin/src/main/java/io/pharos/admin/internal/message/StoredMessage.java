@@ -3,7 +3,7 @@ package io.pharos.admin.internal.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.client.internal.BodyCodec;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;

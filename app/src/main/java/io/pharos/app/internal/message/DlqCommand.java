@@ -53,9 +53,15 @@ public final class DlqCommand extends CommandGroup {
         @Option(names = "--id", paramLabel = "ID", description = "Resends only this message, which stays pending.")
         private @Nullable String id;
 
+        @Option(
+                names = "--all-groups",
+                description =
+                        "For a lite group: resends although the other groups of its parent receive the messages too.")
+        private boolean allGroups;
+
         @Override
         protected int run() throws IOException {
-            DeadLetters deadLetters = new DeadLetters(admin());
+            DeadLetters deadLetters = new DeadLetters(admin(), allGroups);
             deadLetters.requireGroup(group);
             confirm("resend " + (id == null ? "all pending dead letters" : "dead letter " + id) + " to group " + group);
             return output().outcomes(

@@ -1,6 +1,9 @@
 package io.pharos.broker.trace.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.broker.client.ConsumerGroup;
+import io.pharos.broker.client.Member;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.GroupQueue;
@@ -11,7 +14,13 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
+import io.pharos.store.QueueName;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,12 +31,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives a message's state for a consumer group from offsets, leases and subscriptions. Thread-safe. */
 record GroupStates(Tracer.Sources sources) {
+    private static final String UNCLEAR_FILTER = "its members' filters differ or cannot be evaluated";
+
+    /** Whose filters a message matches. */
+    private enum Match {
+        ALL,
+        NONE,
+        UNCLEAR;
+
+        static Match of(boolean matches) {
+            return matches ? ALL : NONE;
+        }
+    }
+
     /** A present state. */
     record State(Kind kind, String detail) {}
 
-    /** The groups that have an offset in a topic, or subscribe to it now. */
+    /** The groups that have an offset in a topic, subscribe to it now, or are bound to its lite topics. */
     SortedSet<String> groupsOf(String topic) {
         SortedSet<String> groups = new TreeSet<>(sources.offsets().groupsOf(topic));
+        groups.addAll(sources.lite().groupsOf(topic));
         sources.clients().groups().forEach((name, group) -> {
             if (group.subscriptions().containsKey(topic)) {
                 groups.add(name);
@@ -42,25 +65,136 @@ record GroupStates(Tracer.Sources sources) {
      * @param topic that the group subscribes to. The record may be in a retry topic
      */
     State of(String group, String topic, MessageRecord record) {
+        if (sources.lite().groupsOf(topic).contains(group)) {
+            return inLiteTopic(group, record);
+        }
         ConsumerGroup online = sources.clients().group(group);
-        if (online != null
-                && online.members().stream()
-                        .anyMatch(member -> member.membership().isBroadcasting())) {
+        Collection<Member> members = online == null ? List.of() : online.members();
+        if (members.stream().anyMatch(member -> member.membership().isBroadcasting())) {
             return new State(Kind.UNKNOWN, "broadcasting consumers keep their offsets themselves");
         }
-        boolean isRetry = !record.topic().equals(topic);
-        Subscription subscription =
-                online == null ? null : online.subscriptions().get(topic);
-        Boolean isWanted = isRetry ? Boolean.TRUE : subscription == null ? null : matches(subscription, record);
         State position = position(group, record, online != null);
-        if (Boolean.FALSE.equals(isWanted) && subscription != null) {
-            return new State(
-                    Kind.FILTERED_OUT,
-                    "it does not match the group's present filter " + Quoted.bounded(subscription.expression()));
+        if (!record.topic().equals(topic)) {
+            // No filter applies to a retry.
+            return position;
         }
-        return position.kind == Kind.CONSUMED && isWanted == null
-                ? new State(Kind.PASSED, "consumed or filtered out; the broker does not know the group's filter now")
+        List<Member> subscribers = members.stream()
+                .filter(member -> member.subscriptions().containsKey(topic))
+                .toList();
+        return position.kind == Kind.CONSUMED
+                ? passed(group, record, subscribers, position)
+                : notPassed(group, record, subscribers, position);
+    }
+
+    /** An offset alone does not say who has read a message, or whether a reset or the group's start has skipped it. */
+    private State passed(String group, MessageRecord record, List<Member> subscribers, State position) {
+        List<Member> readers = readers(group, record, subscribers);
+        if (readers.isEmpty()) {
+            Match present = match(subscribers, record);
+            return new State(
+                    Kind.PASSED,
+                    "consumed, filtered out or skipped; no present consumer is known to have read it"
+                            + (present == Match.ALL ? ", and it matches the present filter" : "")
+                            + (present == Match.NONE ? ", and it does not match the present filter" : ""));
+        }
+        return switch (match(readers, record)) {
+            case ALL -> position;
+            case NONE -> filteredOut(readers, record);
+            case UNCLEAR -> new State(Kind.UNKNOWN, position.detail + ", but " + UNCLEAR_FILTER);
+        };
+    }
+
+    private State notPassed(String group, MessageRecord record, List<Member> subscribers, State position) {
+        PopStatus popped = popStatus(group, record);
+        if (popped != null && popped.visibleAt() >= 0) {
+            return position;
+        }
+        List<Member> readers = position.kind == Kind.HELD ? readers(group, record, subscribers) : List.of();
+        List<Member> deciding = readers.isEmpty() ? subscribers : readers;
+        Match match = match(deciding, record);
+        if (match == Match.NONE) {
+            return filteredOut(deciding, record);
+        }
+        return position.kind == Kind.HELD && match == Match.UNCLEAR
+                ? new State(Kind.UNKNOWN, "a pull has passed it, but " + UNCLEAR_FILTER)
                 : position;
+    }
+
+    /**
+     * The members of which one has read over a record with its present filter; empty if that is not known. The pulls of push
+     * consumers are known. Otherwise, all members count if one of them has subscribed before the record was stored.
+     */
+    private List<Member> readers(String group, MessageRecord record, List<Member> subscribers) {
+        if (popStatus(group, record) == null
+                && subscribers.stream().allMatch(member -> member.membership().isPushed())) {
+            QueueName queue = new QueueName(record.topic(), record.queueId());
+            return subscribers.stream()
+                    .filter(member -> sources.clients()
+                            .positions()
+                            .hasPulled(group, queue, member.connection().id(), record.queueOffset()))
+                    .toList();
+        }
+        return subscribers.stream().anyMatch(member -> member.subscribedMillis() <= record.storeMillis())
+                ? subscribers
+                : List.of();
+    }
+
+    private static State filteredOut(List<Member> members, MessageRecord record) {
+        String expression = requireNonNull(members.get(0).subscriptions().get(record.topic()))
+                .expression();
+        return new State(Kind.FILTERED_OUT, "it does not match the filter " + Quoted.bounded(expression));
+    }
+
+    private Match match(List<Member> members, MessageRecord record) {
+        Map<String, Subscription> filters = new HashMap<>();
+        for (Member member : members) {
+            Subscription subscription = requireNonNull(member.subscriptions().get(record.topic()));
+            filters.put(subscription.expressionType() + " " + subscription.expression(), subscription);
+        }
+        List<Match> results = filters.values().stream()
+                .map(subscription -> match(subscription, record))
+                .distinct()
+                .toList();
+        return results.size() == 1 ? results.get(0) : Match.UNCLEAR;
+    }
+
+    private State inLiteTopic(String group, MessageRecord record) {
+        PopStatus status;
+        try {
+            status = sources.lite().statusOf(group, record);
+        } catch (IOException unreadable) {
+            return new State(Kind.UNKNOWN, "the index of its lite topic cannot be read");
+        }
+        if (status == null) {
+            return new State(Kind.UNKNOWN, "it is in no lite topic; it has no name, or its name has expired");
+        }
+        if (status.visibleAt() >= 0) {
+            return leased(status);
+        }
+        return status.wasPassed()
+                ? new State(Kind.PASSED, "acknowledged, unless a subscription or a reset has moved the group past it")
+                : new State(Kind.PENDING, "the group has not reached it in its lite topic");
+    }
+
+    private State leased(PopStatus status) {
+        if (status.visibleAt() == 0) {
+            return new State(Kind.PENDING, "it waits for its next delivery");
+        }
+        boolean isHeld = status.visibleAt() > sources.clock().wallMillis();
+        return new State(
+                isHeld ? Kind.HELD : Kind.PENDING,
+                "delivery " + status.attempts() + (isHeld ? " is invisible until " : " was not acknowledged by ")
+                        + Instant.ofEpochMilli(status.visibleAt()));
+    }
+
+    /** Null unless the group pops from the record's queue. */
+    private @Nullable PopStatus popStatus(String group, MessageRecord record) {
+        return sources.offsets()
+                                .findReset(group, record.topic(), record.queueId())
+                                .isEmpty()
+                        && sources.pops().poppedLast(group, record.topic())
+                ? sources.pops().statusOf(new GroupQueue(group, record.topic(), record.queueId()), record.queueOffset())
+                : null;
     }
 
     private State position(String group, MessageRecord record, boolean isOnline) {
@@ -69,16 +203,9 @@ record GroupStates(Tracer.Sources sources) {
         long offset = record.queueOffset();
         Offsets offsets = sources.offsets();
         long committed = offsets.find(group, topic, queueId).orElse(-1);
-        PopStatus popped = offsets.findReset(group, topic, queueId).isEmpty()
-                        && sources.pops().poppedLast(group, topic)
-                ? sources.pops().statusOf(new GroupQueue(group, topic, queueId), offset)
-                : null;
+        PopStatus popped = popStatus(group, record);
         if (popped != null && popped.visibleAt() >= 0) {
-            boolean isHeld = popped.visibleAt() > sources.clock().wallMillis();
-            return new State(
-                    isHeld ? Kind.HELD : Kind.PENDING,
-                    "delivery " + popped.attempts() + (isHeld ? " is invisible until " : " was not acknowledged by ")
-                            + Instant.ofEpochMilli(popped.visibleAt()));
+            return leased(popped);
         }
         if (popped == null ? offset < committed : popped.wasPassed()) {
             return new State(Kind.CONSUMED, "the group has moved past offset " + offset);
@@ -99,21 +226,21 @@ record GroupStates(Tracer.Sources sources) {
                         + (isOnline ? "" : ", and has no registered consumer"));
     }
 
-    /** Null if the filter cannot be evaluated here. */
-    private @Nullable Boolean matches(Subscription subscription, MessageRecord record) {
+    private Match match(Subscription subscription, MessageRecord record) {
         if (subscription.isByTags()) {
             Set<String> tags = Subscription.toTags(subscription.topic(), subscription.expression(), 0)
                     .tags();
-            return tags.isEmpty() || tags.contains(MessageSearch.property(record, MessageProperties.TAGS));
+            return Match.of(tags.isEmpty() || tags.contains(MessageSearch.property(record, MessageProperties.TAGS)));
         }
         try {
             SqlFilters filters = sources.filters();
             return CompletableFuture.supplyAsync(
-                            () -> filters.get(subscription.expression()).matches(record.properties()),
+                            () -> Match.of(
+                                    filters.get(subscription.expression()).matches(record.properties())),
                             filters.executor())
                     .join();
         } catch (CompletionException | RejectedExecutionException invalidOrBusy) {
-            return null;
+            return Match.UNCLEAR;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.broker.trace.internal;
 
 import io.pharos.broker.send.internal.Parking;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.timer.internal.TimedMessages;
 import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.broker.PopReceipt;
@@ -9,6 +10,7 @@ import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
+import io.pharos.store.KeyMatches;
 import io.pharos.store.KeyQuery;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
@@ -80,7 +82,7 @@ final class MessageSearch {
         } catch (IllegalArgumentException uniqueKey) {
             return null;
         }
-        return store.recordAt(offset)
+        return StoredMessages.at(store, offset)
                 .filter(record -> belongs(record) && matches(record, id, true))
                 .orElse(null);
     }
@@ -119,7 +121,7 @@ final class MessageSearch {
         return found;
     }
 
-    /** The retries and dead letters of a message for one group, in the order of the log. */
+    /** A group's retries and dead letters with an id, in the order of the log. They may be those of another topic. */
     List<MessageRecord> copies(String id, String group, List<MessageRecord> delayed) {
         Set<String> retryTopics = Set.of(
                 Names.RETRY + group, PopReceipt.storedTopic(group, topic, 1), PopReceipt.storedTopic(group, topic, 2));
@@ -129,8 +131,7 @@ final class MessageSearch {
                         queued,
                         delayed.stream()
                                 .filter(record -> retryTopics.contains(property(record, MessageProperties.REAL_TOPIC))))
-                .filter(record ->
-                        id.equals(idOf(record)) && topic.equals(property(record, MessageProperties.RETRY_TOPIC)))
+                .filter(record -> id.equals(idOf(record)))
                 .sorted(Comparator.comparingLong(MessageRecord::physicalOffset))
                 .toList();
     }
@@ -141,10 +142,11 @@ final class MessageSearch {
     }
 
     private Stream<MessageRecord> find(String storedTopic, String key) {
-        List<MessageRecord> found =
-                store.find(KeyQuery.of(storedTopic, key, MAX_RECORDS)).messages();
+        KeyMatches matches = store.find(KeyQuery.of(storedTopic, key, MAX_RECORDS));
+        List<MessageRecord> found = matches.messages();
         // The store ends a search before it exceeds its limit in bytes.
-        isIncomplete |= found.size() == MAX_RECORDS
+        isIncomplete |= !matches.isComplete()
+                || found.size() == MAX_RECORDS
                 || found.stream().mapToLong(MessageRecord::size).sum() > MAX_BYTES / 2;
         return found.stream();
     }

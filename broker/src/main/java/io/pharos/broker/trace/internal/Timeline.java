@@ -15,6 +15,7 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,14 @@ import java.util.stream.Stream;
 
 /** Builds the events of one message id. Reads from the disk. Not thread-safe. */
 final class Timeline {
+    private static final int MAX_RECORDS = 8;
+
+    /** Stands for the log offset of a record that has expired, or is on another broker. */
+    private static final long ELSEWHERE = -1;
+
+    private static final GroupStates.State UNCLEAR_SOURCE = new GroupStates.State(
+            Kind.UNKNOWN, "a retry or dead letter has its id, but may be a copy of another record with that id");
+
     private final MessageSearch search;
     private final GroupStates states;
     private final String topic;
@@ -57,16 +66,12 @@ final class Timeline {
                         waiting.add(record.physicalOffset());
                     }
                 });
-        MessageRecord lastQueued = null;
+        List<MessageRecord> queued = new ArrayList<>();
         for (MessageRecord record : records.values()) {
             addArrival(record, record.physicalOffset() == records.firstKey());
             if (isQueued(record)) {
-                add(
-                        Kind.STORED,
-                        record.storeMillis(),
-                        "",
-                        "queue " + record.queueId() + ", offset " + record.queueOffset());
-                lastQueued = record;
+                add(Kind.STORED, record.storeMillis(), "", placeOf(record));
+                queued.add(record);
             } else {
                 addParked(
                         record,
@@ -74,8 +79,8 @@ final class Timeline {
                         records.tailMap(record.physicalOffset(), false).values());
             }
         }
-        if (lastQueued != null) {
-            addGroups(lastQueued, groups);
+        if (!queued.isEmpty()) {
+            addGroups(queued, groups);
         }
         return events;
     }
@@ -142,43 +147,100 @@ final class Timeline {
         return switch (parked.topic()) {
             // Apache RocketMQ appends a half message again for each check.
             case HalfMessages.TOPIC ->
-                isCommit(next)
-                        || isDiscard(next)
-                        || !property(next, MessageProperties.CHECK_TIMES).isEmpty()
-                        || !property(next, "TRAN_PREPARED_QUEUE_OFFSET").isEmpty();
+                next.bornMillis() == parked.bornMillis()
+                        && (isCommit(next)
+                                ? next.preparedOffset() <= 0 || next.preparedOffset() == parked.physicalOffset()
+                                : isDiscard(next) || isCheckedAgain(next));
             case TimedMessages.TOPIC -> Origin.TIMER.source(next.preparedOffset()) == parked.physicalOffset();
             default -> true;
         };
     }
 
-    private void addGroups(MessageRecord queued, Collection<String> groups) {
+    private static boolean isCheckedAgain(MessageRecord record) {
+        return record.topic().equals(HalfMessages.TOPIC)
+                && !(property(record, MessageProperties.CHECK_TIMES) + property(record, "TRAN_PREPARED_QUEUE_OFFSET"))
+                        .isEmpty();
+    }
+
+    /** Returns the events of the retries and dead letters that are here, of a message that is not. */
+    List<TraceEvent> buildCopies(Collection<String> groups) {
+        List<MessageRecord> delayed = search.delayed(id);
+        groups.forEach(group -> addGroup(group, List.of(), Map.of(), delayed));
+        return events;
+    }
+
+    private void addGroups(List<MessageRecord> queued, Collection<String> groups) {
         if (groups.isEmpty()) {
             add(Kind.PENDING, TraceEvent.NOW, "", "no consumer group reads this topic here");
+        } else if (queued.size() > MAX_RECORDS) {
+            add(Kind.UNKNOWN, TraceEvent.NOW, "", "only the last " + MAX_RECORDS + " records have their states shown");
         }
         // The states first, because a consumer stores a retry before it moves on.
-        Map<String, GroupStates.State> inQueue = new LinkedHashMap<>();
-        groups.forEach(group -> inQueue.put(group, states.of(group, topic, queued)));
+        Map<String, Map<Long, GroupStates.State>> inQueues = new LinkedHashMap<>();
+        for (String group : groups) {
+            Map<Long, GroupStates.State> byOffset = new HashMap<>();
+            queued.subList(Math.max(0, queued.size() - MAX_RECORDS), queued.size())
+                    .forEach(record -> byOffset.put(record.physicalOffset(), states.of(group, topic, record)));
+            inQueues.put(group, byOffset);
+        }
         List<MessageRecord> delayed = search.delayed(id);
-        for (Map.Entry<String, GroupStates.State> entry : inQueue.entrySet()) {
-            String group = entry.getKey();
-            GroupStates.State state = entry.getValue();
-            MessageRecord previous = queued;
-            for (MessageRecord copy : search.copies(id, group, delayed)) {
-                GroupStates.State next = addCopy(group, copy, previous);
-                state = copy.physicalOffset() > queued.physicalOffset() ? next : state;
-                previous = copy;
+        inQueues.forEach((group, byOffset) -> addGroup(group, queued, byOffset, delayed));
+    }
+
+    /** {@code inQueue} has the states of the records by their log offsets, without regard to their copies. */
+    private void addGroup(
+            String group,
+            List<MessageRecord> queued,
+            Map<Long, GroupStates.State> inQueue,
+            List<MessageRecord> delayed) {
+        Map<Long, GroupStates.State> present = new HashMap<>(inQueue);
+        Set<Long> beingDelayed = new HashSet<>();
+        for (MessageRecord copy : search.copies(id, group, delayed)) {
+            CopySource source = CopySource.of(copy, topic, group, queued);
+            if (source.candidates().isEmpty() && !source.isCertain()) {
+                continue;
             }
-            if (state.kind() == Kind.CONSUMED
-                    && (search.isIncomplete()
-                            || property(queued, MessageProperties.UNIQUE_KEY).isEmpty())) {
-                state = new GroupStates.State(Kind.UNKNOWN, state.detail() + ", but its retries cannot be searched");
+            long offset = source.candidates().isEmpty()
+                    ? ELSEWHERE
+                    : source.candidates().get(0).physicalOffset();
+            boolean isRelease = beingDelayed.remove(offset);
+            if (copy.topic().equals(DelayLevels.TOPIC)) {
+                beingDelayed.add(offset);
             }
-            add(state.kind(), TraceEvent.NOW, group, state.detail());
+            GroupStates.State state = addCopy(group, copy, isRelease);
+            if (source.isCertain()) {
+                present.put(offset, state);
+            } else {
+                source.candidates().forEach(record -> present.put(record.physicalOffset(), UNCLEAR_SOURCE));
+            }
+        }
+        for (MessageRecord record : queued) {
+            GroupStates.State state = present.get(record.physicalOffset());
+            if (state != null && inQueue.containsKey(record.physicalOffset())) {
+                boolean hasId = !property(record, MessageProperties.UNIQUE_KEY).isEmpty();
+                addState(group, queued.size() > 1 ? placeOf(record) + ": " : "", state, hasId);
+            }
+        }
+        GroupStates.State elsewhere = present.get(ELSEWHERE);
+        if (elsewhere != null) {
+            addState(group, "a copy of a record that this broker does not have: ", elsewhere, true);
         }
     }
 
+    private void addState(String group, String subject, GroupStates.State state, boolean hasId) {
+        if (state.kind() == Kind.CONSUMED && (search.isIncomplete() || !hasId)) {
+            add(Kind.UNKNOWN, TraceEvent.NOW, group, subject + state.detail() + ", but its retries cannot be searched");
+        } else {
+            add(state.kind(), TraceEvent.NOW, group, subject + state.detail());
+        }
+    }
+
+    private static String placeOf(MessageRecord record) {
+        return "queue " + record.queueId() + ", offset " + record.queueOffset();
+    }
+
     /** Returns the state if this is the last copy. */
-    private GroupStates.State addCopy(String group, MessageRecord copy, MessageRecord previous) {
+    private GroupStates.State addCopy(String group, MessageRecord copy, boolean isRelease) {
         if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
             add(Kind.DEAD, copy.storeMillis(), group, "moved to " + copy.topic());
             return new GroupStates.State(Kind.DEAD, "'pharos dlq resend' delivers it again");
@@ -190,7 +252,7 @@ final class Timeline {
                             Kind.PENDING, "retry " + copy.reconsumeTimes() + " is due at " + search.dueTime(copy))
                     : new GroupStates.State(Kind.UNKNOWN, "its retry no longer waits here; a drain may have moved it");
         }
-        if (!previous.topic().equals(DelayLevels.TOPIC)) {
+        if (!isRelease) {
             add(Kind.RETRIED, copy.storeMillis(), group, "sent to " + copy.topic());
         }
         return states.of(group, topic, copy);

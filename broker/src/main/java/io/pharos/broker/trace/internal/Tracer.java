@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.filter.internal.SqlFilters;
+import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
@@ -44,8 +45,8 @@ public final class Tracer {
             Offsets offsets,
             Clients clients,
             PopService pops,
+            LiteProgress lite,
             SqlFilters filters,
-
             Clock clock) {}
 
     public Tracer(Sources sources) {
@@ -72,12 +73,16 @@ public final class Tracer {
         List<MessageRecord> found = find(search, request.key(), request.isId(), true);
         found.forEach(record -> messages.putIfAbsent(MessageSearch.idOf(record), record));
         List<String> groups = List.copyOf(states.groupsOf(request.topic()));
+        List<String> shown = groups.subList(0, Math.min(groups.size(), MAX_GROUPS));
         List<TraceEvent> events = new ArrayList<>();
         messages.entrySet().stream()
                 .skip(Math.max(0, messages.size() - MAX_MESSAGES))
                 .forEach(message -> events.addAll(new Timeline(
                                 new MessageSearch(sources, request.topic()), states, request.topic(), message.getKey())
-                        .build(message.getValue(), groups.subList(0, Math.min(groups.size(), MAX_GROUPS)))));
+                        .build(message.getValue(), shown)));
+        if (messages.isEmpty() && request.isId()) {
+            events.addAll(new Timeline(search, states, request.topic(), request.key()).buildCopies(shown));
+        }
         if (search.isIncomplete() || messages.size() > MAX_MESSAGES) {
             events.add(remark("the search reached a limit, so further messages may match"));
         }
