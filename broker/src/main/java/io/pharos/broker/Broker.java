@@ -159,7 +159,7 @@ public final class Broker implements AutoCloseable {
         var topicsFeature = features.add(new TopicsFeature(context, storage));
         Topics topics = topicsFeature.table();
         var retention = features.add(new RetentionFeature(context, storage, topics));
-        var tier = features.add(new TierFeature(context, storage, retention::retentionMillis));
+        var tier = features.add(new TierFeature(context, storage, retention));
         features.add(new UsageFeature(context, store, topics, retention.policy(), tier));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
@@ -206,7 +206,7 @@ public final class Broker implements AutoCloseable {
                 frontEnds.cluster(),
                 popThreads));
         retention.keepLeased(pops.service()::lowestLeases);
-        features.add(new LiteFeature(
+        var lite = features.add(new LiteFeature(
                 context,
                 storage,
                 topics,
@@ -224,6 +224,7 @@ public final class Broker implements AutoCloseable {
                         offsets,
                         registry,
                         pops.service(),
+                        lite.progress(),
                         pull.filters(),
                         context.clock()),
                 traces));

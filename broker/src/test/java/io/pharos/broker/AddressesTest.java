@@ -11,6 +11,7 @@ import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.ReplicaProof;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replication behind NAT and on hosts with two networks. */
+@Tag(Tags.INTEGRATION)
 class AddressesTest {
     private static final String DOCKER_HOST = "127.0.0.3";
 
@@ -78,7 +81,7 @@ class AddressesTest {
     void controlledReplicaBehindNatReplicatesAndRelays() throws Exception {
         group = new GroupRig(folder, true);
         Broker master = behindNat(1);
-        await().until(() -> group.info(master).get("pharosReplicaId").equals("1"));
+        group.awaitId(master, 1);
         Broker slave = behindNat(2);
         group.awaitSlaves(master, 1);
 
@@ -136,7 +139,7 @@ class AddressesTest {
 
     private Broker replica(int id, String controller) throws Exception {
         Broker broker = group.start(id, "enableControllerMode", "true", "controllerAddr", controller);
-        await().until(() -> group.info(broker).get("pharosReplicaId").equals(Integer.toString(id)));
+        group.awaitId(broker, id);
         return broker;
     }
 

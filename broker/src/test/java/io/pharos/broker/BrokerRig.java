@@ -57,13 +57,22 @@ final class BrokerRig implements AutoCloseable {
 
     static BrokerConfig config(Path folder, String... settings) throws Exception {
         Map<String, String> flags = new HashMap<>(Map.of(
-                "bindAddress", "127.0.0.1",
-                "listenPort", Integer.toString(TestPorts.reserve()),
-                "metricsPort", "-1",
-                "brokerName", "b",
-                "mappedFileSizeCommitLog", "1048576",
-                "mappedFileSizeConsumeQueue", "20000",
-                "storePathRootDir", folder.toString()));
+                "bindAddress",
+                "127.0.0.1",
+                "listenPort",
+                Integer.toString(TestPorts.reserve()),
+                "metricsPort",
+                "-1",
+                "brokerName",
+                "b",
+                "clockJumpHoldSeconds",
+                "0",
+                "mappedFileSizeCommitLog",
+                "1048576",
+                "mappedFileSizeConsumeQueue",
+                "20000",
+                "storePathRootDir",
+                folder.toString()));
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }

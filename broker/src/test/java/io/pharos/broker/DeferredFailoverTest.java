@@ -4,24 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.EndTransaction;
+import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.broker.HeartBeatBody;
+import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.RecallMessage;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.Records;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions and timers across changes of master. */
+@Tag(Tags.INTEGRATION)
 class DeferredFailoverTest {
     private static final String[] SETTINGS = {"minInSyncReplicas", "1"};
 
@@ -130,5 +141,31 @@ class DeferredFailoverTest {
                         .containsExactly("plain", "committed before", "old half", "old timer", "new timer");
             });
         }
+    }
+
+    @Test
+    void retryIsDeliveredAlthoughItsTopicWasCreatedWhileTheMasterLackedSlaves() throws Exception {
+        Broker first = group.start(1);
+        group.awaitId(first, 1);
+        Broker second = group.start(2);
+        group.sendUntilStored(first, "fails");
+        second.close();
+        await().until(() -> !group.problem(first).isEmpty());
+        Membership member = GroupFixture.member("g", Subscription.toTags("T", "*", 1));
+        ok(first, HeartBeat.of(new HeartBeatBody("c", new TreeSet<>(), new TreeMap<>(Map.of("g", member)), 0, false)));
+        await().until(() -> first.core().topic("%RETRY%g") != null);
+        Broker returned = group.start(2);
+        group.sendUntilStored(first, "slaves are back");
+        long offset = Records.of(group.rig.ask(first, BrokerRig.pull("T", 0, 0)).body())
+                .get(0)
+                .physicalOffset();
+        ok(first, new SendBack(offset, "g", 18, null, null, false, 16));
+
+        elect(returned, 2);
+        group.setClockAhead(Duration.ofHours(3));
+
+        await().untilAsserted(() -> assertThat(
+                        BrokerRig.bodies(group.rig.ask(returned, BrokerRig.pull("%RETRY%g", 0, 0))))
+                .containsExactly("fails"));
     }
 }

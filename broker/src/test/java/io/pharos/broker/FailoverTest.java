@@ -11,6 +11,7 @@ import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -24,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers in controller mode, with one controller. */
+@Tag(Tags.INTEGRATION)
 class FailoverTest {
     @TempDir
     private Path folder;
@@ -50,8 +53,7 @@ class FailoverTest {
         for (int number = 1; number <= count; number++) {
             Broker broker = group.start(number, settings);
             all.add(broker);
-            String id = Integer.toString(number);
-            await().until(() -> group.info(broker).get("pharosReplicaId").equals(id));
+            group.awaitId(broker, number);
         }
         group.awaitSlaves(all.get(0), count - 1);
         for (Broker broker : all) {
@@ -214,7 +216,7 @@ class FailoverTest {
         group.sendUntilStored(replicas.get(0), "lost");
         replicas.get(0).close();
         Broker stale = group.start(2, "minInSyncReplicas", "1");
-        await().until(() -> group.info(stale).get("pharosReplicaId").equals("2"));
+        group.awaitId(stale, 2);
 
         await().pollDelay(Duration.ZERO)
                 .untilAsserted(() ->

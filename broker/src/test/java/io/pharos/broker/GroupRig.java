@@ -148,6 +148,11 @@ final class GroupRig implements AutoCloseable {
         });
     }
 
+    /** The controller assigns ids in the order of first contact. Wait for one before starting the next replica. */
+    void awaitId(Broker replica, int id) {
+        await().untilAsserted(() -> assertThat(info(replica)).containsEntry("pharosReplicaId", Integer.toString(id)));
+    }
+
     /** A new master holds requests for only 2.5 s while it starts its services. */
     void awaitServing(Broker master) {
         await().untilAsserted(() -> assertThat(info(master))

@@ -86,6 +86,8 @@ public final class MessagingFixture
     /** What the broker allows, bits of its permission. */
     public volatile int permission = 6;
 
+    public volatile int maxMessageBytes = MOST_BYTES;
+
     /** Reads old messages; at once, unless a test says otherwise. */
     public volatile Executor disk = Runnable::run;
 
@@ -159,7 +161,7 @@ public final class MessagingFixture
                 writability,
                 retrying,
                 sends,
-                new Sending.Surroundings(clock, () -> MOST_BYTES, this, newTopics));
+                new Sending.Surroundings(clock, () -> maxMessageBytes, this, newTopics));
         pulling = new Pulling(
                 store,
                 new PullRules("b", () -> (permission & 4) != 0, topics::find, this, settings),

@@ -15,6 +15,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,10 +23,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change of settings or state reaches all replicas or none. */
+@Tag(Tags.INTEGRATION)
 class ReplicaStateTest {
     @TempDir
     private Path folder;
@@ -59,7 +62,7 @@ class ReplicaStateTest {
                 Integer.toString(network.port()),
                 "slaveTimeout",
                 slaveTimeout);
-        await().until(() -> group.info(first).get("pharosReplicaId").equals("1"));
+        group.awaitId(first, 1);
         second = group.start(2, "permissionGraceSeconds", "0");
         group.awaitSlaves(first, 1);
         await().until(() -> group.problem(first).isEmpty());

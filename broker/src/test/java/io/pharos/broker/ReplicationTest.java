@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.remoting.ha.internal.HaSocket;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -24,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Masters and slaves with fixed roles. */
+@Tag(Tags.INTEGRATION)
 class ReplicationTest {
     private static final String[] SYNC = {"brokerRole", "SYNC_MASTER", "inSyncReplicas", "2"};
     private static final String LARGE = "x".repeat(300_000);

@@ -75,7 +75,7 @@ class RequestDescriptorsTest {
     @Test
     void requestsOfOtherServersAreOnTheBrokerPlane() {
         assertThat(codes(request -> request.plane() == Plane.BROKER))
-                .containsExactly(43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089, 31_110);
+                .containsExactly(43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089, 31_105, 31_110);
     }
 
     @Test

@@ -123,7 +123,7 @@ final class Admission {
         for (Membership said : beat.consumerGroups().values()) {
             ConsumerGroup group = clients.group(said.group());
             Member other = group == null ? null : group.firstBeside(session.key());
-            Member member = new Member(session, said, true, 0);
+            Member member = new Member(session, said, true, 0, 0);
             if (other != null && !member.subscribesAs(other)) {
                 differences.put(said.group(), member.differenceFrom(other));
             }

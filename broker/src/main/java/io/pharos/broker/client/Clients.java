@@ -209,14 +209,10 @@ public final class Clients {
         if (before != null && before.isAs(said, beat)) {
             return false;
         }
-        boolean isShort = beat.leavesSubscriptionsOut();
-        Member member = before != null && isShort
-                ? new Member(
-                        session,
-                        said.with(before.membership().subscriptions()),
-                        before.complete(),
-                        before.fingerprint())
-                : new Member(session, said, !isShort, isShort ? 0 : beat.fingerprint());
+        Member member = Member.after(before, session, said, beat, clock.wallMillis());
+        if (before != null && !before.subscribesAs(member)) {
+            positions.resubscribed(name, session.connection.id());
+        }
         ConsumerGroup group = groups.getOrDefault(name, new ConsumerGroup(name));
         enter(session, group, member, effects);
         if (before != null
@@ -230,7 +226,7 @@ public final class Clients {
         if (other != null && isOther && member.complete() && !member.subscribesAs(other)) {
             effects.add(() -> events.differs(name, member, other));
         }
-        return isShort && !member.isAs(said, beat);
+        return beat.leavesSubscriptionsOut() && !member.isAs(said, beat);
     }
 
     private void enter(Session session, ConsumerGroup group, Member member, List<Runnable> effects) {

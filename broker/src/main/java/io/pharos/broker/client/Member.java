@@ -27,6 +27,7 @@ public final class Member {
     private final Membership membership;
     private final boolean complete;
     private final int fingerprint;
+    private final long subscribedMillis;
 
     /** Made once for each change of the subscriptions, so that no pull has to. */
     private final Map<String, Subscribed> selections;
@@ -40,8 +41,10 @@ public final class Member {
      * @param membership what it said of itself last, its own subscriptions among it
      * @param complete whether the subscriptions were ever said in full
      * @param fingerprint of the subscriptions; 0 when it sends none
+     * @param subscribedMillis since when it has had these subscriptions
      */
-    Member(Session session, Membership membership, boolean complete, int fingerprint) {
+    Member(Session session, Membership membership, boolean complete, int fingerprint, long subscribedMillis) {
+        this.subscribedMillis = subscribedMillis;
         connection = session.connection;
         clientId = session.clientId;
         language = session.language;
@@ -51,6 +54,22 @@ public final class Member {
         this.fingerprint = fingerprint;
         nothing = new Subscribed(false, isBroadcasting(), isSharing(membership), 0, TagSelection.ALL);
         selections = selections(membership);
+    }
+
+    /** The member as a heartbeat leaves it. {@code before} is null if it joins. */
+    static Member after(@Nullable Member before, Session session, Membership said, HeartBeatBody beat, long nowMillis) {
+        boolean isShort = beat.leavesSubscriptionsOut();
+        if (before != null && isShort) {
+            return new Member(
+                    session,
+                    said.with(before.membership.subscriptions()),
+                    before.complete,
+                    before.fingerprint,
+                    before.subscribedMillis);
+        }
+        // Apache RocketMQ's clients give a subscription a new version at each rebalance, which changes no filter.
+        long since = before != null && before.selectsAs(said) ? before.subscribedMillis : nowMillis;
+        return new Member(session, said, !isShort, isShort ? 0 : beat.fingerprint(), since);
     }
 
     /** What a member wants, by topic. */
@@ -114,6 +133,11 @@ public final class Member {
         return complete;
     }
 
+    /** Since when it has had its present subscriptions, in milliseconds since 1970. Not part of the public API. */
+    public long subscribedMillis() {
+        return subscribedMillis;
+    }
+
     int fingerprint() {
         return fingerprint;
     }
@@ -144,6 +168,14 @@ public final class Member {
     /** Whether both have the same topics with the same expressions, apart from retry topics, which clients add. */
     boolean subscribesAs(Member other) {
         return isCoveredBy(other) && other.isCoveredBy(this);
+    }
+
+    /** Whether it has each subscription of a membership already. */
+    private boolean selectsAs(Membership other) {
+        return other.subscriptions().values().stream().allMatch(theirs -> {
+            Subscription mine = subscriptions().get(theirs.topic());
+            return mine != null && mine.selectsAs(theirs);
+        });
     }
 
     private boolean isCoveredBy(Member other) {

@@ -16,6 +16,7 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.store.ArrivalListener;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,13 +97,25 @@ public final class DelayedMessages implements ArrivalListener {
             Clock clock,
             Scheduler scheduler)
             throws IOException {
-        DelayProgress progress = DelayProgress.open(file, FileOps.system(), clock);
-        DelayedMessages delayed = new DelayedMessages(store, levels, progress, writeQueues, clock, scheduler);
+        DelayedMessages delayed = load(store, levels, file, writeQueues, clock, scheduler);
         // A slave's progress may be ahead of the log that it is still fetching.
         if (store.fenced().isEmpty()) {
             delayed.settle();
         }
         return delayed;
+    }
+
+    /** As {@link #open}, for a caller that calls {@link #settle} once all queues have their ends. Not part of the public API. */
+    public static DelayedMessages load(
+            MessageStore store,
+            DelayLevels levels,
+            Path file,
+            ToIntFunction<String> writeQueues,
+            Clock clock,
+            Scheduler scheduler)
+            throws IOException {
+        return new DelayedMessages(
+                store, levels, DelayProgress.open(file, FileOps.system(), clock), writeQueues, clock, scheduler);
     }
 
     /**
@@ -124,6 +138,10 @@ public final class DelayedMessages implements ArrivalListener {
         DelayState component = new DelayState(queues, progress, log);
         log.register(component);
         state = component;
+        store.expiry()
+                .keepWaiting(() -> queues.stream()
+                        .collect(Collectors.toMap(
+                                level -> new QueueKey(DelayLevels.TOPIC, level.number - 1), DelayLevel::offset)));
         runOn(loop);
     }
 

@@ -39,6 +39,7 @@ public final class Deletions {
     private final Statistics statistics;
     private final MessageStore store;
     private final Consumer<String> gone;
+    private final boolean separatesUsers;
 
     /**
      * Deletes from these.
@@ -52,6 +53,19 @@ public final class Deletions {
             Statistics statistics,
             MessageStore store,
             Consumer<String> gone) {
+        this(topics, groups, offsets, statistics, store, gone, false);
+    }
+
+    /** The same for a broker that may have access control. */
+    public Deletions(
+            Topics topics,
+            Groups groups,
+            Offsets offsets,
+            Statistics statistics,
+            MessageStore store,
+            Consumer<String> gone,
+            boolean separatesUsers) {
+        this.separatesUsers = separatesUsers;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
@@ -82,8 +96,10 @@ public final class Deletions {
         Set<String> retries = new TreeSet<>();
         for (String group : offsets.groupsOf(topic)) {
             retries.add(Names.RETRY + group + "+" + topic);
-            if (groups.find(group + "_" + topic) == null) {
-                retries.add(Names.RETRY + group + "_" + topic);
+            String legacy = Names.RETRY + group + "_" + topic;
+            if (groups.find(group + "_" + topic) == null
+                    && offsets.find(group, legacy, 0).isPresent()) {
+                retries.add(legacy);
             }
         }
         retries.removeIf(retry -> topics.find(retry) == null);
@@ -123,12 +139,26 @@ public final class Deletions {
             throw unfinished("group [" + Quoted.bounded(group) + "]", failure);
         }
         statistics.forgetGroup(group);
+        deleteRetries(group);
+        return before;
+    }
+
+    /** With access control, a later group of the name may be another team's, so it must not get the retries. */
+    @Nullable
+    GroupConfig groupKeepingOffsets(String group) {
+        GroupConfig before = groups.delete(group);
+        if (separatesUsers) {
+            deleteRetries(group);
+        }
+        return before;
+    }
+
+    private void deleteRetries(String group) {
         String retry = Names.RETRY + group;
         topics.all().keySet().stream()
                 .filter(topic -> topic.equals(retry) || topic.startsWith(retry + "+"))
                 .toList()
                 .forEach(this::only);
-        return before;
     }
 
     /**

@@ -99,7 +99,7 @@ public final class GroupHandlers {
                     ResponseCode.INVALID_PARAMETER,
                     "group [" + Quoted.bounded(group) + "] is a system group and cannot be deleted");
         }
-        GroupConfig before = request.cleanOffset() ? deletions.group(group) : groups.delete(group);
+        GroupConfig before = request.cleanOffset() ? deletions.group(group) : deletions.groupKeepingOffsets(group);
         if (before != null) {
             Audit.changed("group deleted", group, Who.of(exchange), Differences.of(before, null), "nothing");
         }

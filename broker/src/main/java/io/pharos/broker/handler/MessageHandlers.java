@@ -2,7 +2,7 @@ package io.pharos.broker.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
-import io.pharos.broker.state.internal.StateTopic;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.frame.Command;
@@ -10,6 +10,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.storage.UnsearchedTier;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.KeyMatches;
@@ -73,18 +74,31 @@ public final class MessageHandlers {
                 Math.min(maxMessages.getAsInt(), request.unique() ? UNIQUE_MOST : request.maxNum()),
                 request.beginTimestamp(),
                 request.endTimestamp()));
-        ExtFields fields = new QueryMessage.Answer(matches.indexedMillis(), matches.indexedOffset()).toExt();
+        ExtFields fields = fieldsOf(matches);
         List<MessageRecord> messages =
                 matches.messages().stream().filter(this::isRetained).toList();
         if (messages.isEmpty()) {
             // Known clients show this text.
             return new Reply(
                     ResponseCode.QUERY_NOT_FOUND,
-                    "can not find message, maybe time range not correct",
+                    matches.isComplete()
+                            ? "can not find message, maybe time range not correct"
+                            : UnsearchedTier.describe(matches.unsearchedToMillis()),
                     fields,
                     Command.NO_BODY);
         }
         return Reply.ok(fields, joined(messages));
+    }
+
+    private static ExtFields fieldsOf(KeyMatches matches) {
+        ExtFields.Builder fields = ExtFields.builder();
+        new QueryMessage.Answer(matches.indexedMillis(), matches.indexedOffset())
+                .toExt()
+                .forEach(fields::put);
+        if (!matches.isComplete()) {
+            fields.put(UnsearchedTier.FIELD, matches.unsearchedToMillis());
+        }
+        return fields.build();
     }
 
     /** A message that its topic's retention has expired stays in the commit log until its segment is deleted. */
@@ -104,8 +118,8 @@ public final class MessageHandlers {
     }
 
     private Reply byOffset(ViewMessageById request) {
-        MessageRecord message = store.recordAt(request.offset())
-                .filter(record -> !StateTopic.holds(record) && isRetained(record))
+        MessageRecord message = StoredMessages.at(store, request.offset())
+                .filter(this::isRetained)
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + request.offset()));
         return Reply.ok(joined(List.of(message)));

@@ -5,6 +5,7 @@ import static io.pharos.remoting.Handler.handingOver;
 
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Member;
 import io.pharos.broker.offset.Commit;
 import io.pharos.broker.offset.Directory;
 import io.pharos.broker.offset.Offsets;
@@ -18,12 +19,16 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.QueueName;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,12 +44,17 @@ public final class OffsetHandlers {
     /** Clients wait 5 s for their offset. */
     private static final Duration BEYOND_PATIENCE = Duration.ofSeconds(7);
 
+    private static final int MAX_NEW_GROUPS = 10_000;
+
     private final Offsets offsets;
     private final Queues queues;
     private final Directory directory;
     private final LogLimiter noise;
     private final Scheduler scheduler;
     private final Clients clients;
+
+    /** For the latest groups that had no offset in a topic, the number of queues that the topic had then. */
+    private final Map<List<String>, Integer> firstQueues = new LinkedHashMap<>();
 
     /**
      * Creates the handlers.
@@ -117,6 +127,9 @@ public final class OffsetHandlers {
             throw new RequestFailed(
                     ResponseCode.QUERY_NOT_FOUND, "Not found, do not set to zero, maybe this group boot first");
         }
+        if (isAddedQueue(request.consumerGroup(), request.topic(), request.queueId())) {
+            return found(queues.minOffset(request.topic(), request.queueId()));
+        }
         // After "not found" the client would query the end offset, and skip a message that arrives in between.
         long end = queues.maxOffset(request.topic(), request.queueId());
         if (queues.exists(request.topic(), request.queueId())
@@ -130,6 +143,25 @@ public final class OffsetHandlers {
         }
         throw new RequestFailed(
                 ResponseCode.QUERY_NOT_FOUND, "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
+    }
+
+    /** Whether a group without an offset in a queue already consumed the topic before it had that queue. */
+    private boolean isAddedQueue(String group, String topic, int queueId) {
+        TopicConfig config = directory.topic(topic);
+        if (config == null || !directory.hasGroup(group) || !queues.exists(topic, queueId)) {
+            return false;
+        }
+        boolean isNewGroup = !offsets.topicsOf(group).contains(topic);
+        synchronized (firstQueues) {
+            // A new group commits in its busy queues first, and must still start where it wants in the others.
+            if (isNewGroup) {
+                firstQueues.put(List.of(group, topic), config.readQueues());
+                if (firstQueues.size() > MAX_NEW_GROUPS) {
+                    firstQueues.remove(firstQueues.keySet().iterator().next());
+                }
+            }
+            return !isNewGroup && queueId >= firstQueues.getOrDefault(List.of(group, topic), 0);
+        }
     }
 
     private static Reply found(long offset) {
@@ -173,7 +205,11 @@ public final class OffsetHandlers {
         }
         String group = request.consumerGroup();
         long connectionId = exchange.connection().id();
-        if (!exchange.command().isOneWay() && clients.member(group, connectionId) == null) {
+        Member member = clients.member(group, connectionId);
+        if (member == null ? exchange.command().isOneWay() : member.membership().isPushed()) {
+            // After a reconnect, a consumer's commit can precede its heartbeat and its first pull.
+            offsets.resumeByCommit(group, request.topic(), request.queueId(), request.commitOffset());
+        } else if (member == null) {
             // A tool may skip messages that an earlier reset would redeliver.
             offsets.seek(group, request.topic(), request.queueId(), request.commitOffset());
         }

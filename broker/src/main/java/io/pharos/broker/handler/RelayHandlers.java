@@ -5,7 +5,7 @@ import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.broker.group.Groups;
-import io.pharos.broker.state.internal.StateTopic;
+import io.pharos.broker.storage.internal.StoredMessages;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumeMessageDirectly;
@@ -125,8 +125,7 @@ public final class RelayHandlers {
                     "msgId[" + Quoted.bounded(id)
                             + "] refused: the offset message id is wanted, of 32 or 56 hexadecimal " + "characters");
         }
-        return store.recordAt(parsed.physicalOffset())
-                .filter(record -> !StateTopic.holds(record))
+        return StoredMessages.at(store, parsed.physicalOffset())
                 .orElseThrow(() -> new RequestFailed(
                         ResponseCode.QUERY_NOT_FOUND,
                         "msgId[" + id + "] not found: no message begins at offset " + parsed.physicalOffset()

@@ -6,6 +6,7 @@ import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.state.internal.TableChange;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.route.DataVersion;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,8 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     private final Map<ByteBuffer, Runnable> onApply = new ConcurrentHashMap<>();
 
     private volatile boolean master;
+    private volatile boolean isLogComplete;
+    private volatile String logId = "";
 
     OffsetState(Offsets offsets, ProgressTable table, StateLog state) {
         this.offsets = offsets;
@@ -59,7 +63,10 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
 
     @Override
     public void start() {
+        logId = Long.toHexString(ThreadLocalRandom.current().nextLong());
         master = true;
+        // This log may lack messages that consumers have read from another replica, or before a restore.
+        table.forEach((key, progress) -> progress.doubt());
         List<GroupTopic> keys = List.copyOf(local);
         if (offer(keys)) {
             keys.forEach(local::remove);
@@ -93,6 +100,29 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
     @Override
     public boolean isMaster() {
         return master;
+    }
+
+    @Override
+    public @Nullable String logId() {
+        return master ? logId : null;
+    }
+
+    @Override
+    public long intactTo(String topic, int queueId) {
+        return offsets.endAtStart(topic, queueId);
+    }
+
+    @Override
+    public void setLogComplete(boolean isComplete) {
+        isLogComplete = isComplete;
+    }
+
+    /**
+     * A slave fetches what it lacks. After an ordinary election, a consumer that is ahead has read new messages from a slave,
+     * because its route was old.
+     */
+    boolean mayLackReadMessages() {
+        return master && !isLogComplete;
     }
 
     @Override
@@ -238,6 +268,8 @@ final class OffsetState implements StateComponent, MasterService, ReplicatedOffs
 
     @Override
     public void apply(ByteBuffer record, long offset) {
+        UnknownStateException.requireKnown(
+                "consumer offset", record.get(record.position()), COMMITS, REPLACEMENT, DELETE_TOPIC, DELETE_GROUP);
         if (master) {
             Runnable own = onApply.isEmpty() ? null : onApply.remove(record);
             if (own != null) {

@@ -148,7 +148,7 @@ public final class Offsets {
      */
     private Progress settled(GroupTopic key, Progress progress, int queueId) {
         if (progress.isDoubted(queueId) && bounds.exists(key.topic(), queueId)) {
-            long end = bounds.endAtStart(key.topic(), queueId);
+            long end = endAtStart(key.topic(), queueId);
             progress.settle(queueId, end).ifPresent(offset -> {
                 changed(key);
                 LOG.warn(
@@ -162,6 +162,12 @@ public final class Offsets {
             });
         }
         return progress;
+    }
+
+    /** The offset above which a consumer may have read messages that were lost since. */
+    long endAtStart(String topic, int queueId) {
+        OffsetState logged = state;
+        return logged == null || logged.mayLackReadMessages() ? bounds.endAtStart(topic, queueId) : Long.MAX_VALUE;
     }
 
     /** Where a group goes on in a queue; empty when it has no offset there. A reset that waits is its offset. */
@@ -233,7 +239,7 @@ public final class Offsets {
         if (progress == null || progress.offset(queueId).isEmpty()) {
             if ((offset > bounds.maxOffset(topic, queueId)
                             || (progress != null && progress.hadConsumed(queueId, offset)))
-                    && bounds.endAtStart(topic, queueId) == 0
+                    && endAtStart(topic, queueId) == 0
                     && bounds.exists(topic, queueId)
                     && table.enter(key).beginAnew(queueId, bounds.minOffset(topic, queueId), offset)) {
                 changed(key);
@@ -248,9 +254,9 @@ public final class Offsets {
             return;
         }
         // Whoever was given something since the start has got there in the right way.
-        if (progress.pull(queueId).isEmpty()
+        if ((progress.pull(queueId).isEmpty() || progress.isInherited(queueId))
                 && settled(key, progress, queueId).offset(queueId).orElse(offset) < offset
-                && offset > bounds.endAtStart(topic, queueId)
+                && offset > endAtStart(topic, queueId)
                 && progress.putBack(queueId, offset)) {
             changed(key);
             LOG.warn(
@@ -261,6 +267,14 @@ public final class Offsets {
                     queueId,
                     offset,
                     progress.findReset(queueId).orElse(offset));
+        }
+    }
+
+    /** As {@link #resume}, for a commit that arrives before the group's first pull from this master. Not part of the public API. */
+    public void resumeByCommit(String group, String topic, int queueId, long offset) {
+        Progress progress = table.find(new GroupTopic(group, topic));
+        if (progress != null && progress.isInherited(queueId)) {
+            resume(group, topic, queueId, offset);
         }
     }
 

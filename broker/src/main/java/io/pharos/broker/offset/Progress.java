@@ -32,6 +32,8 @@ final class Progress {
 
         /** Whether the offset is from an earlier run, and may cover messages that were lost since. */
         boolean doubted;
+        /** Whether the offset is from an earlier run or master, and the group has not pulled since. */
+        boolean inherited;
 
         @Nullable
         Reread reread;
@@ -45,6 +47,7 @@ final class Progress {
             reset = target;
             pulled = NONE;
             doubted = false;
+            inherited = false;
             reread = null;
         }
     }
@@ -226,6 +229,7 @@ final class Progress {
     synchronized void pulled(int queueId, long from, long next) {
         QueueState queue = enter(queueId);
         queue.pulled = next;
+        queue.inherited = false;
         Reread reread = queue.reread;
         if (reread != null) {
             long given = from <= reread.given ? Math.max(next, reread.given) : reread.given;
@@ -265,9 +269,17 @@ final class Progress {
         reset(resets);
     }
 
-    /** Marks all offsets as loaded from an earlier run. */
+    /** Marks all offsets as those of an earlier run or master. */
     synchronized void doubt() {
-        queues.forEach(queue -> queue.doubted = queue.offset != NONE);
+        for (QueueState queue : queues) {
+            queue.doubted = queue.offset != NONE;
+            queue.inherited = queue.doubted;
+        }
+    }
+
+    synchronized boolean isInherited(int queueId) {
+        QueueState queue = find(queueId);
+        return queue != null && queue.inherited;
     }
 
     /** Queues whose offset has not been compared with the queue's end at startup. */

@@ -1,6 +1,7 @@
 package io.pharos.broker.pull;
 
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** How far groups have come, as far as a pull has to do with it. Thread-safe. */
 public interface Progress {
@@ -23,6 +24,16 @@ public interface Progress {
      * its topic was deleted and is there anew: its group is put back to what it has not consumed.
      */
     void resume(String group, String topic, int queueId, long offset);
+
+    /** Identifies the log from one start of a master to its end; null on a slave. Not part of the public API. */
+    default @Nullable String logId() {
+        return null;
+    }
+
+    /** The offset up to which a queue is certainly the same as under earlier log ids. May block. Not part of the public API. */
+    default long intactTo(String topic, int queueId) {
+        return Long.MAX_VALUE;
+    }
 
     /** Where a group was put back or forward to and has not gone on yet; empty when it was not. */
     OptionalLong findReset(String group, String topic, int queueId);

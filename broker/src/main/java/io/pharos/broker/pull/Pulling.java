@@ -11,6 +11,7 @@ import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.store.ArrivalListener;
@@ -142,10 +143,27 @@ public final class Pulling implements ArrivalListener {
     /** Answers PULL_MESSAGE and LITE_PULL_MESSAGE. */
     public CompletionStage<Reply> pull(PullMessage request, Exchange exchange) {
         try {
-            return begin(request, exchange);
+            String logId = request.has(PullMessage.BULK) ? progress.logId() : null;
+            return logId == null ? begin(request, exchange) : beginInLog(request, exchange, logId);
         } catch (RequestFailed refusal) {
             throw noted(request, exchange.connection(), refusal);
         }
+    }
+
+    /** Moves back a consumer whose position comes from a log that was longer than this one, because new messages reuse its offsets. */
+    private CompletionStage<Reply> beginInLog(PullMessage request, Exchange exchange, String logId) {
+        String earlier = exchange.command().ext().get(ContinuedPull.LOG_ID);
+        CompletionStage<Reply> response = earlier == null || earlier.equals(logId)
+                ? begin(request, exchange)
+                : offload(disk, request, exchange.connection(), () -> {
+                    rules.check(request, store);
+                    long intactTo = progress.intactTo(request.topic(), request.queueId());
+                    return request.queueOffset() > intactTo
+                            ? CompletableFuture.completedFuture(reader.moved(request, intactTo))
+                            : begin(request, exchange);
+                });
+        return response.thenApply(reply -> new Reply(
+                reply.code(), reply.remark(), ContinuedPull.withLogId(reply.ext(), logId), reply.body(), reply.lent()));
     }
 
     private RequestFailed noted(PullMessage request, Connection connection, RequestFailed refusal) {

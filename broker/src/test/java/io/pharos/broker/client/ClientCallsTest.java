@@ -23,6 +23,7 @@ class ClientCallsTest {
             new Session(connection, "c1\nc2", Language.JAVA, 0),
             new Membership("g", null, null, null, false, new TreeMap<>()),
             true,
+            0,
             0);
 
     @Test

@@ -107,7 +107,8 @@ final class SimulatedBroker {
     }
 
     private void happen(SimulatedClient client) {
-        if (!troubles && !client.isSettled()) {
+        // Harmless events must not follow each other closely, or they add up to a silence that is not harmless.
+        if (!troubles && (!client.isSettled() || now - pausedUntil <= steps(2))) {
             return;
         }
         int harmless = 1 + random.nextInt(steps(3));

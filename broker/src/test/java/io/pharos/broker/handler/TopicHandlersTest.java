@@ -92,9 +92,11 @@ class TopicHandlersTest {
         broker.topics.createForRetry("%RETRY%g+T", 1);
         broker.topics.createForRetry("%RETRY%g_T", 1);
         broker.topics.createForRetry("%RETRY%h_T", 1);
+        broker.topics.createForRetry("%RETRY%i_T", 1);
         broker.groups.put(GroupConfig.of("h_T"));
-        broker.queues.queue("T", 0, 0, 9).queue("U", 0, 0, 9);
-        for (String group : List.of("g", "h")) {
+        broker.queues.queue("T", 0, 0, 9).queue("U", 0, 0, 9).queue("%RETRY%g_T", 0, 0, 0);
+        broker.offsets.commit("g", "%RETRY%g_T", 0, 0);
+        for (String group : List.of("g", "h", "i")) {
             broker.groups.put(GroupConfig.of(group));
             broker.offsets.commit(group, "T", 0, 5);
             broker.offsets.commit(group, "U", 0, 5);
@@ -114,8 +116,11 @@ class TopicHandlersTest {
         assertThat(broker.topics.find("%RETRY%h_T"))
                 .as("the plain retries of another group")
                 .isNotNull();
+        assertThat(broker.topics.find("%RETRY%i_T"))
+                .as("the plain retries of a deleted group")
+                .isNotNull();
         assertThat(broker.offsets.groupsOf("T")).isEmpty();
-        assertThat(broker.offsets.groupsOf("U")).containsExactly("g", "h");
+        assertThat(broker.offsets.groupsOf("U")).containsExactly("g", "h", "i");
         assertThat(broker.store.topics()).containsExactly("U");
         assertThat(broker.store.maxOffset("T", 0)).isZero();
         assertThat(broker.groups.mayRead("g", "T")).isTrue();

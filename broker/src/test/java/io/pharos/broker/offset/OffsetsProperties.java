@@ -3,6 +3,7 @@ package io.pharos.broker.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.MasterLog;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +20,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** The table agrees with a model, also after failed snapshots and after restarts that replay the commit log. */
+@Tag(Tags.SCALED)
 class OffsetsProperties {
     private static final Path FILE = Path.of("/store/config/consumerOffset.json");
     private static final int QUEUES = 3;

@@ -3,6 +3,8 @@ package io.pharos.broker.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.MasterLog;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,17 +21,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loops that many threads run at once; each round is a fresh chance for a race. */
+@Tag(Tags.SCALED)
 class OffsetsRaceTest {
     private static final Path FILE = Path.of("/store/config/consumerOffset.json");
     private static final int THREADS = 8;
     private static final int ROUNDS = 300;
 
     /** Rounds that flush the commit log or restart. */
-    private static final int FLUSHED_ROUNDS = Boolean.getBoolean("long.runs") ? ROUNDS : 20;
+    private static final int FLUSHED_ROUNDS = Soak.count(20, ROUNDS);
 
     private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
     private final MemoryFileOps files = new MemoryFileOps();

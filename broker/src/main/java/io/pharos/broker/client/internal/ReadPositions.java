@@ -17,8 +17,12 @@ public final class ReadPositions {
 
     private record MemberKey(String group, long connectionId) {}
 
-    /** The last pull, from {@code from} to before {@code next}, and the member's own last commit. */
-    private record Position(long from, long next, long committed) {}
+    /**
+     * The last pull, from {@code from} to before {@code next}, and the member's own last commit.
+     *
+     * @param first where its pulls began that have skipped nothing since, and have had the same filter
+     */
+    private record Position(long first, long from, long next, long committed) {}
 
     /** Tracks at most {@code capacity} positions over all members. */
     public ReadPositions(long capacity) {
@@ -42,17 +46,33 @@ public final class ReadPositions {
             Position last = positions.get(queue);
             if (last == null) {
                 if (from >= groupOffset && size.get() < capacity) {
-                    positions.put(queue, new Position(from, next, from));
+                    positions.put(queue, new Position(from, from, next, from));
                     size.incrementAndGet();
                 }
             } else if (from >= groupOffset || from == last.next) {
-                positions.put(queue, new Position(from, next, last.committed));
+                long first = from <= last.next ? Math.min(last.first, from) : from;
+                positions.put(queue, new Position(first, from, next, last.committed));
             } else {
                 positions.remove(queue);
                 size.decrementAndGet();
             }
             return positions;
         });
+    }
+
+    /** A member has changed its filter, so its earlier pulls say nothing about the new one. */
+    public void resubscribed(String group, long connectionId) {
+        members.computeIfPresent(new MemberKey(group, connectionId), (member, positions) -> {
+            positions.replaceAll((queue, last) -> new Position(last.next, last.from, last.next, last.committed));
+            return positions;
+        });
+    }
+
+    /** Whether a member is known to have pulled over an offset with its present filter. */
+    public boolean hasPulled(String group, QueueName queue, long connectionId, long offset) {
+        Position last = members.getOrDefault(new MemberKey(group, connectionId), Map.of())
+                .get(queue);
+        return last != null && last.first <= offset && offset < last.next;
     }
 
     /** Whether a pull continues or repeats the member's last one, although the group has since passed it. */
@@ -69,7 +89,7 @@ public final class ReadPositions {
         if (positions == null || last == null) {
             return false;
         }
-        positions.computeIfPresent(queue, (same, now) -> new Position(now.from, now.next, offset));
+        positions.computeIfPresent(queue, (same, now) -> new Position(now.first, now.from, now.next, offset));
         return offset >= last.committed && offset <= last.next;
     }
 }

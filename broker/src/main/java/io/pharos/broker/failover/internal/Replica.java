@@ -216,7 +216,8 @@ public final class Replica {
             id = answer.id();
             group = next;
             if (next.masterEpoch() != epoch) {
-                changeRole(next);
+                Member before = known == null || recreated ? null : known.member(id);
+                changeRole(next, before != null && before.inSync() && !before.unsure());
             } else if (mastership != null) {
                 mastership.update(next);
                 alone = next.minInSync() == 1;
@@ -229,7 +230,7 @@ public final class Replica {
         status = describe();
     }
 
-    private void changeRole(GroupState next) {
+    private void changeRole(GroupState next, boolean wasInSync) {
         long mine = next.masterEpoch();
         Member master = next.master();
         epoch = mine;
@@ -243,7 +244,9 @@ public final class Replica {
             long incarnation = identity.incarnation();
             recopy = false;
             context.offload(
-                    () -> beginEpoch(mine, incarnation), markerEnd -> lead(mine, markerEnd), why -> broken(mine, why));
+                    () -> beginEpoch(mine, incarnation, wasInSync),
+                    markerEnd -> lead(mine, markerEnd),
+                    why -> broken(mine, why));
             return;
         }
         problem = master == null ? NO_MASTER : null;
@@ -275,9 +278,11 @@ public final class Replica {
         return true;
     }
 
-    private long beginEpoch(long number, long incarnation) throws IOException {
+    private long beginEpoch(long number, long incarnation, boolean wasInSync) throws IOException {
         host.stopMaster();
         log.flush();
+        // A restored log has no epoch.
+        host.elected(wasInSync && !epochs.before(log.end()).isEmpty());
         // Records after the corruption get confirmed now, so it must never truncate them to fetch it again.
         if (log.firstCorrupt() >= 0) {
             host.markStale();

@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The broker around a {@link Replica}. The first three methods run on the blocking executor. */
+/** The broker around a {@link Replica}. The first four methods run on the blocking executor. */
 public interface ReplicaHost extends SlaveState {
     /** Stops the master's services, if they run. The log is fenced. */
     void stopMaster();
 
     /** Appends and flushes the first record of an epoch, and returns the log's end. The log is fenced before and after. */
     long beginEpoch() throws IOException;
+
+    /** Precedes {@link #beginEpoch}, and says whether this log is known to have every record that the group has confirmed. */
+    default void elected(boolean isLogComplete) {}
 
     /** Starts the master's services. The epoch's first record is confirmed. */
     void startMaster() throws IOException;

@@ -4,6 +4,7 @@ import io.pharos.protocol.broker.ConsumerOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Consumer offsets on a slave, where consumers commit while the master is down. Thread-safe. */
 public interface ReplicatedOffsets {
@@ -20,6 +21,16 @@ public interface ReplicatedOffsets {
 
     /** Whether commits go into this broker's log. */
     boolean isMaster();
+
+    /** Changes whenever this broker starts as the master or becomes it; null on a slave. */
+    @Nullable
+    String logId();
+
+    /** The offset above which a consumer may have read messages that this master's log lacks. May open the queue's files. */
+    long intactTo(String topic, int queueId);
+
+    /** Says whether the next master's log has every message that consumers may have read. By default, that is unknown. */
+    void setLogComplete(boolean isComplete);
 
     /** Appends the commits so far, and completes once they are confirmed. Fails if the log refuses them. May block. */
     CompletableFuture<Void> replicate();

@@ -111,9 +111,11 @@ final class Components {
                     slot.component.apply(state.change(), offset);
                 }
             }
-        } catch (UnknownStateException newer) {
-            throw newer;
         } catch (RuntimeException failure) {
+            // A corrupt byte can look like an unknown kind.
+            if (failure instanceof UnknownStateException && record.bodyIsIntact()) {
+                throw failure;
+            }
             LOG.error("state record skipped offset=[{}]", offset, failure);
         }
     }

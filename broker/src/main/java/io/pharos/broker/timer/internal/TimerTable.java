@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.MessageProperties;
@@ -215,9 +216,7 @@ public final class TimerTable implements StateComponent, Closeable {
 
     @Override
     public void apply(ByteBuffer change, long offset) {
-        if (change.get() != FORMAT) {
-            throw new IllegalArgumentException("unknown format of a timer state record; upgrade this broker");
-        }
+        UnknownStateException.requireKnown("timer", change.get(), FORMAT);
         synchronized (queue) {
             while (change.hasRemaining()) {
                 TimerKey key = TimerKey.read(change);

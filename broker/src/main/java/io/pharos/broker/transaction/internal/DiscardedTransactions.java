@@ -2,6 +2,7 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
@@ -82,9 +83,7 @@ public final class DiscardedTransactions implements StateComponent {
 
     @Override
     public synchronized void apply(ByteBuffer change, long offset) {
-        if (change.get() != FORMAT) {
-            throw new IllegalArgumentException("unknown format of a transaction state record; upgrade this broker");
-        }
+        UnknownStateException.requireKnown("discarded transaction", change.get(), FORMAT);
         remove(change.getLong());
     }
 

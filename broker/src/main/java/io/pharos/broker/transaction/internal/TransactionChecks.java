@@ -1,5 +1,6 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.schedule.internal.ScheduledWork;
 import io.pharos.broker.state.internal.StateWriter;
@@ -10,6 +11,7 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.store.Appended;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.queue.Cutoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -110,9 +112,10 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
             scannedMillis = nowMillis;
             report();
             if (due.isEmpty() && counting.isDone()) {
+                Cutoff maxAge = transactions.maxAge();
                 due.addAll(table.select(
                         open -> open.claim.get() == null
-                                && (open.nextCheckMillis(settings) <= nowMillis || isTooOld(open, settings, nowMillis)),
+                                && (open.nextCheckMillis(settings) <= nowMillis || isTooOld(open, maxAge)),
                         0,
                         Integer.MAX_VALUE));
             }
@@ -132,8 +135,8 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         table.resumeOffsets().forEach(progress::accept);
     }
 
-    private static boolean isTooOld(OpenTransaction open, TransactionSettings settings, long nowMillis) {
-        return nowMillis - open.half.storeMillis() >= settings.maxAgeMillis();
+    private static boolean isTooOld(OpenTransaction open, Cutoff maxAge) {
+        return maxAge.covers(open.half.physicalOffset() + 1, open.half.storeMillis());
     }
 
     private void checkSome(TransactionSettings settings, long nowMillis) {
@@ -148,7 +151,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
                 bytes += size;
             } catch (RuntimeException failure) {
                 handled++;
-                if (noise.allows()) {
+                if (!RemoteWaits.isPending(failure) && noise.allows()) {
                     LOG.warn(
                             "transaction check failed and will be repeated id=[{}] reason=[{}]",
                             Quoted.bounded(open.half.id()),
@@ -175,7 +178,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
         if (open.claim.get() != null || table.find(open.half.physicalOffset(), null) == null) {
             return 0;
         }
-        boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, settings, nowMillis);
+        boolean isExhausted = open.checks.count() >= settings.maxChecks() || isTooOld(open, transactions.maxAge());
         if (isExhausted && !mayDiscard()) {
             if (open.nextCheckMillis(settings) > nowMillis) {
                 return 0;

@@ -2,12 +2,14 @@ package io.pharos.broker.transaction.internal;
 
 import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.UnknownStateException;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
+import io.pharos.store.internal.queue.QueueKey;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -81,6 +83,7 @@ public final class TransactionTable implements StateComponent {
     public TransactionTable(MessageStore store, History history) {
         this.store = store;
         this.history = history;
+        store.expiry().keepWaiting(this::firstWaiting);
     }
 
     @Override
@@ -219,9 +222,7 @@ public final class TransactionTable implements StateComponent {
 
     @Override
     public synchronized void apply(ByteBuffer change, long offset) {
-        if (change.get() != FORMAT) {
-            throw new IllegalArgumentException("unknown format of a transaction state record; upgrade this broker");
-        }
+        UnknownStateException.requireKnown("transaction", change.get(), FORMAT);
         long checkedMillis = change.getLong();
         while (change.hasRemaining()) {
             OpenTransaction open = byQueueOffset.get(change.getLong());
@@ -294,6 +295,13 @@ public final class TransactionTable implements StateComponent {
                         oldest == null
                                 ? opEnd
                                 : oldest.getValue().half.position().opOffset());
+    }
+
+    /** The offset of the oldest half message without a decision; empty if there is none. */
+    private synchronized Map<QueueKey, Long> firstWaiting() {
+        return byQueueOffset.isEmpty()
+                ? Map.of()
+                : Map.of(new QueueKey(HalfMessages.TOPIC, 0), byQueueOffset.firstKey());
     }
 
     /** The number of open transactions. */

@@ -16,6 +16,8 @@ import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import io.pharos.store.internal.queue.Cutoff;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -96,6 +98,11 @@ public final class Transactions {
 
     TransactionSettings settings() {
         return context.settings.get();
+    }
+
+    /** Transactions whose half messages it covers are discarded. */
+    Cutoff maxAge() {
+        return store.expiry().cutoff(settings().maxAgeMillis());
     }
 
     /** False while the store refuses messages, for example because the disk is full. */
@@ -212,13 +219,25 @@ public final class Transactions {
             return late == null ? repeated(id, decision, unknownCode, check) : decide(late, decision);
         };
         try {
-            return CompletableFuture.supplyAsync(lookUp, context.lookups).thenCompose(Function.identity());
+            return CompletableFuture.supplyAsync(() -> lookUpOrPostpone(lookUp), context.lookups)
+                    .thenCompose(Function.identity());
         } catch (RejectedExecutionException busy) {
-            boolean kept = postponed.offer(() -> {
-                CompletionStage<?> unused = lookUp.get();
-            });
-            throw kept ? notStoredYet("the broker is busy") : busy;
+            throw tryPostpone(lookUp) ? notStoredYet("the broker is busy") : busy;
         }
+    }
+
+    private CompletionStage<@Nullable Void> lookUpOrPostpone(Supplier<CompletionStage<@Nullable Void>> lookUp) {
+        try {
+            return lookUp.get();
+        } catch (UncheckedIOException failure) {
+            return CompletableFuture.failedFuture(tryPostpone(lookUp) ? notStoredYet(unreadable(failure)) : failure);
+        }
+    }
+
+    private boolean tryPostpone(Supplier<CompletionStage<@Nullable Void>> lookUp) {
+        return postponed.offer(() -> {
+            CompletionStage<?> unused = lookUpOrPostpone(lookUp);
+        });
     }
 
     /** Reads from the disk. */
@@ -353,6 +372,8 @@ public final class Transactions {
             } else {
                 postpone(open, claim, String.valueOf(refused.getMessage()));
             }
+        } catch (UncheckedIOException unreadable) {
+            postpone(open, claim, unreadable(unreadable));
         } catch (RuntimeException failure) {
             release(open, claim, failure);
         }
@@ -366,6 +387,10 @@ public final class Transactions {
         } else {
             release(open, claim, new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, reason));
         }
+    }
+
+    private static String unreadable(UncheckedIOException failure) {
+        return "the half message cannot be read: " + failure.getMessage();
     }
 
     private static RequestFailed notStoredYet(String reason) {

@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** The real controller and replica logic under seeded faults. One seed: {@code -Dseed=N}, which also logs. */
+@Tag(Tags.SCALED)
 class FailoverSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("long.runs") ? 10_000 : 200;
+    private static final long[] SEEDS = Soak.seeds(200, 10_000).toArray();
     private static final Long ONLY = Long.getLong("seed");
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.pharos");
 
@@ -35,7 +39,7 @@ class FailoverSimulationTest {
         Map<Long, String> failures = new TreeMap<>();
         long messages = 0;
         long epochs = 0;
-        for (long seed : ONLY == null ? LongStream.range(0, SEEDS).toArray() : new long[] {ONLY}) {
+        for (long seed : SEEDS) {
             Simulation.Outcome outcome = new Simulation(seed, Simulation.Weakness.NONE).run();
             if (outcome.loss() != null || outcome.stall() != null) {
                 failures.put(seed, outcome.loss() != null ? outcome.loss() : outcome.stall());
@@ -44,8 +48,8 @@ class FailoverSimulationTest {
             epochs += outcome.epochs();
         }
         assertThat(failures).as("failures by seed").isEmpty();
-        assertThat(messages).isGreaterThan(ONLY == null ? 100L * SEEDS : 0);
-        assertThat(epochs).isGreaterThan(ONLY == null ? 5L * SEEDS : 0);
+        assertThat(messages).isGreaterThan(ONLY == null ? 100L * SEEDS.length : 0);
+        assertThat(epochs).isGreaterThan(ONLY == null ? 5L * SEEDS.length : 0);
     }
 
     @Test

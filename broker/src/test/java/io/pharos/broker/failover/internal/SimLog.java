@@ -187,6 +187,9 @@ final class SimLog implements ReplicaLog {
     }
 
     @Override
+    public void beginTerm() {}
+
+    @Override
     public void fence(String reason) {
         fenced = reason != null;
     }

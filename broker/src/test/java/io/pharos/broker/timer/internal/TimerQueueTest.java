@@ -7,6 +7,8 @@ import io.pharos.base.FileOps;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -27,9 +29,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.SCALED)
 class TimerQueueTest {
     private static final int BUFFER_BYTES = 4_096;
 
@@ -89,13 +93,13 @@ class TimerQueueTest {
     /** Operations interleave with merges, snapshots and crashes. After a crash, the log is replayed. */
     @Test
     void behavesLikeASortedSet() throws IOException {
-        for (int seed = 0; seed < (Boolean.getBoolean("long.runs") ? 100 : 3); seed++) {
+        for (long seed : Soak.seeds(3, 100).toArray()) {
             merges.clear();
             runModel(seed);
         }
     }
 
-    private void runModel(int seed) throws IOException {
+    private void runModel(long seed) throws IOException {
         Random random = new Random(seed);
         NavigableSet<TimerKey> model = new TreeSet<>();
         List<Consumer<TimerQueue>> log = new ArrayList<>();

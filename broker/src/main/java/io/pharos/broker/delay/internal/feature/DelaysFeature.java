@@ -11,6 +11,7 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.send.internal.Parking;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.storage.internal.feature.StoreSetup;
@@ -33,11 +34,11 @@ public final class DelaysFeature implements Feature, MasterService {
             throws IOException {
         LiveConfig config = context.config();
         this.storage = storage;
-        delayed = DelayedMessages.open(
+        delayed = DelayedMessages.load(
                 storage.store(),
                 StoreSetup.delays(config.get()),
                 config.get().configFolder().resolve("delayOffset.json"),
-                topics::writeQueues,
+                new Parking(storage.store(), topics)::writeQueues,
                 context.clock(),
                 delaying);
         drain = new DrainHandlers(config.permission(), delayed);

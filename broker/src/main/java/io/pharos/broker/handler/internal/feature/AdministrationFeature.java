@@ -5,6 +5,7 @@ import static io.pharos.broker.request.internal.RequestDescriptor.operator;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
@@ -67,7 +68,14 @@ public record AdministrationFeature(
         implements Feature {
     @Override
     public void contribute(Contributions broker) {
-        Deletions deletions = new Deletions(topics, groups, offsets, statistics, storage.store(), pulling::deleted);
+        Deletions deletions = new Deletions(
+                topics,
+                groups,
+                offsets,
+                statistics,
+                storage.store(),
+                pulling::deleted,
+                AccessKeys.authenticates(context.config().get()));
         ClientCreation creation = new ClientCreation(access);
         WorkerPool admin = broker.pool(Pool.ADMIN);
         new TopicHandlers(topics, deletions, nameServers::announced, creation.policy(CreateTopic.SPEC, "topics"))

@@ -1,6 +1,7 @@
 package io.pharos.broker.offset.internal.feature;
 
 import io.pharos.base.Clock;
+import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.Offsets;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,7 +22,13 @@ import java.util.stream.Stream;
  * many queues, groups appear over several scrapes.
  */
 record LagMetrics(
-        BrokerMetrics metrics, Topics topics, Groups groups, Offsets offsets, Queues storeQueues, Clock clock) {
+        BrokerMetrics metrics,
+        Topics topics,
+        Groups groups,
+        Offsets offsets,
+        Queues storeQueues,
+        LongSupplier oldestLocalMillis,
+        Clock clock) {
     private static final List<String> LABELS = List.of("topic", "consumer_group", "is_retry", "is_system");
     private static final long OPEN_QUEUES_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -28,6 +36,9 @@ record LagMetrics(
     private static final long DETAIL_NANOS = Duration.ofMillis(400).toNanos();
 
     private static final int MAX_DETAIL_SERIES = 5_000;
+
+    /** Downloads from the second tier that a gauge starts for later scrapes. It waits for none. */
+    private static final int MAX_DOWNLOADS = 16;
 
     /** A group's offsets in one queue: {@code committed <= pulled <= end}. Pop consumers may have acknowledged messages in between. */
     private record Position(String topic, int queueId, long committed, long pulled, long end, long acknowledged) {}
@@ -65,27 +76,34 @@ record LagMetrics(
     }
 
     private void gauge(String name, String help, boolean isDetail, ToLongFunction<Stream<Position>> measure) {
-        metrics.gauges("rocketmq_consumer_" + name, help, LABELS, all -> {
-            long began = clock.monotonicNanos();
-            int series = 0;
-            for (String group : groups.all().keySet()) {
-                for (String topic : offsets.topicsOf(group)) {
-                    if (isDetail && (clock.monotonicNanos() - began > DETAIL_NANOS || ++series > MAX_DETAIL_SERIES)) {
-                        return;
+        metrics.gauges(
+                "rocketmq_consumer_" + name,
+                help,
+                LABELS,
+                all -> RemoteWaits.run(RemoteWaits.never(MAX_DOWNLOADS), () -> {
+                    long began = clock.monotonicNanos();
+                    int series = 0;
+                    for (String group : groups.all().keySet()) {
+                        for (String topic : offsets.topicsOf(group)) {
+                            if (isDetail
+                                    && (clock.monotonicNanos() - began > DETAIL_NANOS
+                                            || ++series > MAX_DETAIL_SERIES)) {
+                                return;
+                            }
+                            TopicConfig config = topics.find(topic);
+                            if (config != null
+                                    && (isOpened(config) || clock.monotonicNanos() - began < OPEN_QUEUES_NANOS)) {
+                                measure(group, config, measure)
+                                        .ifPresent(value -> all.call(
+                                                (double) value,
+                                                topic,
+                                                group,
+                                                BrokerMetrics.isRetry(topic),
+                                                BrokerMetrics.isSystem(topics, topic, group)));
+                            }
+                        }
                     }
-                    TopicConfig config = topics.find(topic);
-                    if (config != null && (isOpened(config) || clock.monotonicNanos() - began < OPEN_QUEUES_NANOS)) {
-                        measure(group, config, measure)
-                                .ifPresent(value -> all.call(
-                                        (double) value,
-                                        topic,
-                                        group,
-                                        BrokerMetrics.isRetry(topic),
-                                        BrokerMetrics.isSystem(topics, topic, group)));
-                    }
-                }
-            }
-        });
+                }));
     }
 
     /** Empty if a queue is unreadable, which must not fail the whole scrape. */
@@ -119,6 +137,8 @@ record LagMetrics(
 
     private long ageMillis(Position at, long offset) {
         long stored = offset < at.end ? storeQueues.storeTime(at.topic, at.queueId, offset) : 0;
+        // A message in the second tier is at least as old as the local log.
+        stored = stored < 0 ? oldestLocalMillis.getAsLong() : stored;
         return stored > 0 ? Math.max(0, clock.wallMillis() - stored) : 0;
     }
 }

@@ -51,8 +51,7 @@ public final class OffsetsFeature implements Feature {
         this.storage = storage;
         this.topics = topics;
         this.groups = groups;
-        queues = new StoreQueues(
-                storage.store(), topics.table(), storage.store().fenced().isPresent());
+        queues = new StoreQueues(storage.store(), topics.table());
         offsets = Offsets.open(
                 config.get().configFolder().resolve("consumerOffset.json"),
                 FileOps.system(),
@@ -83,7 +82,8 @@ public final class OffsetsFeature implements Feature {
 
     /** Registers the metrics of consumer lag, whose time limits use a clock. */
     public void showLag(BrokerMetrics metrics, Clock limits) {
-        new LagMetrics(metrics, topics.table(), groups, offsets, queues, limits).register();
+        new LagMetrics(metrics, topics.table(), groups, offsets, queues, storage.store()::earliestTime, limits)
+                .register();
     }
 
     private synchronized void rescheduleMaintenance(BrokerConfig next, boolean starting) {

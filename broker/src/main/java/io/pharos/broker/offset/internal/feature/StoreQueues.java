@@ -13,15 +13,7 @@ public final class StoreQueues implements Queues {
     private final MessageStore store;
     private final Topics topics;
 
-    private final boolean replica;
-
     public StoreQueues(MessageStore store, Topics topics) {
-        this(store, topics, false);
-    }
-
-    /** A replica fetches what a crash has cost it, so no consumer offset of an earlier run covers lost messages. */
-    public StoreQueues(MessageStore store, Topics topics, boolean replica) {
-        this.replica = replica;
         this.store = store;
         this.topics = topics;
     }
@@ -48,7 +40,7 @@ public final class StoreQueues implements Queues {
 
     @Override
     public long endAtStart(String topic, int queueId) {
-        return replica ? Long.MAX_VALUE : read(from -> from.endAtStart(topic, queueId));
+        return read(from -> from.endAtStart(topic, queueId));
     }
 
     @Override

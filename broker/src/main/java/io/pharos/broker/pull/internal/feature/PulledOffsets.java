@@ -11,6 +11,7 @@ import io.pharos.remoting.LogLimiter;
 import io.pharos.store.QueueName;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,16 @@ final class PulledOffsets implements Progress {
     @Override
     public void refused(String group, String topic, int queueId, long connectionId, String remark) {
         stuck.refused(group, topic, queueId, connectionId, remark);
+    }
+
+    @Override
+    public @Nullable String logId() {
+        return offsets.replicated().logId();
+    }
+
+    @Override
+    public long intactTo(String topic, int queueId) {
+        return offsets.replicated().intactTo(topic, queueId);
     }
 
     @Override

@@ -217,6 +217,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     public long beginEpoch() throws IOException {
         replication.snapshots.abandon();
         storage.state().lead();
+
         log.fence(null);
         try {
             storage.state().appendMarker();
@@ -225,6 +226,14 @@ final class ControlledRole implements RoleMode, ReplicaHost {
         }
         log.flush();
         return log.end();
+    }
+
+    @Override
+    public void elected(boolean isLogComplete) {
+        replication.offsets.replicated().setLogComplete(isLogComplete);
+        if (!isLogComplete) {
+            log.beginTerm();
+        }
     }
 
     @Override

@@ -59,7 +59,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
 
 /** Half messages, their decisions and the checks of undecided ones. */
 public final class TransactionsFeature implements Feature {
@@ -172,16 +171,15 @@ public final class TransactionsFeature implements Feature {
         WorkLoop.Handle unused = storage.scheduler().add("transactions", checks);
         RequestTable.Builder table = broker.requests(
                 client(EndTransaction.SPEC, Action.PUB)
-                        .on(request -> Stream.ofNullable(request.topic())
-                                .filter(topic -> !topic.isBlank())
-                                .map(Resource::topic)
-                                .toList())
+                        .on(TransactionsFeature::namedTopic)
                         .relayed(),
                 query(ListTransactions.SPEC).onTopic(ListTransactions::topic),
                 operator(ResumeCheckHalfMessage.SPEC, Action.UPDATE)
                         .on(request -> List.of())
                         .onRecord(request -> Resource.offsetIn(request.messageId())),
-                operator(ResolveTransaction.SPEC, Action.UPDATE).onAll(Resource.Kind.TOPIC));
+                // Update on topics alone is the right to reset offsets, which every consumer of ACL 1.0 has.
+                operator(ResolveTransaction.SPEC, Action.UPDATE)
+                        .on(request -> List.of(Resource.topic(Resource.ALL), Resource.CLUSTER)));
         new TransactionHandlers(transactions, guard, noise).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
         broker.onConfigure(next -> settings = settingsOf(next, maxOpen));
         broker.metrics(shown -> {
@@ -197,6 +195,17 @@ public final class TransactionsFeature implements Feature {
                 storage.storeFinalProgress("transactions", checks::report);
             }
         });
+    }
+
+    /**
+     * The handler checks the half message's own topic in any case. A Java producer with a namespace has it in its
+     * group, but leaves it out of the topic, which then names another topic.
+     */
+    private static List<Resource> namedTopic(EndTransaction request) {
+        String topic = request.topic();
+        return topic == null || topic.isBlank() || request.producerGroup().contains("%")
+                ? List.of()
+                : List.of(Resource.topic(topic));
     }
 
     public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {

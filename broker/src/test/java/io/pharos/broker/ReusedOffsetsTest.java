@@ -1,0 +1,112 @@
+package io.pharos.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A running consumer has read messages that the group's log has lost, and new messages have their offsets. */
+@Tag(Tags.INTEGRATION)
+class ReusedOffsetsTest {
+    @TempDir
+    Path folder;
+
+    private GroupRig group;
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    private void send(Broker broker, String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            group.sendUntilStored(broker, prefix + i);
+        }
+    }
+
+    private Command pull(Broker broker, long offset) throws Exception {
+        return group.rig.ask(broker, AccessRig.pull("g", "T", offset, 0));
+    }
+
+    private void commit(Broker broker, long offset) throws Exception {
+        assertThat(group.rig
+                        .ask(broker, new UpdateConsumerOffset("g", "T", 0, offset))
+                        .code())
+                .isZero();
+    }
+
+    private void join(Broker broker) throws Exception {
+        assertThat(group.rig.ask(broker, AccessRig.consumer("g", "T")).code()).isZero();
+    }
+
+    private void assertMovedBack(Broker broker, boolean commitsFirst) throws Exception {
+        send(broker, "new", 8);
+        join(broker);
+        if (commitsFirst) {
+            commit(broker, 7);
+        }
+        Command moved = pull(broker, 7);
+        assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(PullMessage.Answer.from(moved.ext()).nextOffset()).isEqualTo(2);
+        assertThat(BrokerRig.bodies(pull(broker, 2))).hasSize(8).startsWith("new0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumerIsMovedBackAfterARestore(boolean controlled) throws Exception {
+        try (TierRig lost = new TierRig(folder, false)) {
+            Broker broker = lost.start(0, "tieredBackup", "true");
+            group = lost.group;
+            send(broker, "old", 2);
+            join(broker);
+            commit(broker, 2);
+            long end = lost.fillSegment(broker);
+            await().until(() -> lost.hasBackupAfter(end));
+        }
+        TierRig rig = new TierRig(folder, controlled);
+        group = rig.group;
+        rig.restore(1, true);
+
+        assertMovedBack(rig.start(1, "tieredBackup", "true"), !controlled);
+    }
+
+    @Test
+    void consumerIsMovedBackOnlyByAnElectionThatLosesItsMessages() throws Exception {
+        group = new GroupRig(folder, true);
+        Broker first = group.start(1, "minInSyncReplicas", "1");
+        send(first, "old", 1);
+        Broker second = group.start(2, "minInSyncReplicas", "1");
+        group.awaitSlaves(first, 1);
+        group.awaitCaughtUp(first, second);
+        join(first);
+        commit(first, 0);
+
+        group.elect(2, false);
+        group.awaitServing(second);
+        join(second);
+        // The consumer has read this one from the old master, which is a slave now.
+        group.sendUntilStored(second, "between");
+        assertThat(pull(second, 2).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
+        commit(second, 2);
+        group.awaitCaughtUp(second, first);
+
+        first.close();
+        send(second, "lost", 5);
+        second.close();
+        Broker survivor = group.start(1, "minInSyncReplicas", "1");
+        group.elect(1, true);
+        group.awaitServing(survivor);
+        assertMovedBack(survivor, true);
+    }
+}
