@@ -7,6 +7,7 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
@@ -68,6 +69,9 @@ final class Caller implements VerifiedConnection {
         try {
             core.authenticate(this);
         } catch (RequestFailed refusal) {
+            if (refusal.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+                throw new ApiException(Code.INTERNAL_SERVER_ERROR, refusal.remark());
+            }
             connection.refused();
             throw new ApiException(Code.UNAUTHORIZED, refusal.remark());
         }

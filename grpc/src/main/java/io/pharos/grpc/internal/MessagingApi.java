@@ -58,8 +58,10 @@ final class MessagingApi {
         this.brokers = brokers;
         this.sessions = sessions;
         statuses = new Statuses(core.clock());
-        routes = new Routes(core, brokers);
-        producing = new Producing(core, brokers, sessions, statuses);
+        BrokerEndpoints endpoints = new BrokerEndpoints(core, brokers);
+        SendTargets targets = new SendTargets(core, brokers, endpoints);
+        routes = new Routes(core, brokers, endpoints, targets);
+        producing = new Producing(core, brokers, targets, sessions, statuses);
         receiving = new Receiving(core, brokers, sessions, inflating);
         lite = new LiteSubscribing(core, brokers, sessions);
         acknowledging = new Acknowledging(brokers, sessions, statuses, new Traces(core));

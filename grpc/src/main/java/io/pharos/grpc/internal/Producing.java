@@ -12,7 +12,6 @@ import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TransactionSource;
-import com.google.common.hash.Hashing;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.EndTransaction;
@@ -23,17 +22,11 @@ import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.RecallHandle;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
-import io.pharos.protocol.route.Permission;
-import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.protocol.route.TopicRoute;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** SendMessage, EndTransaction and RecallMessage. Thread-safe. */
@@ -44,15 +37,15 @@ final class Producing {
     private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
-    private final RecentRoutes recentRoutes;
+    private final SendTargets targets;
     private final Traces traces;
 
-    Producing(BrokerCore core, Brokers brokers, ClientSessions sessions, Statuses statuses) {
+    Producing(BrokerCore core, Brokers brokers, SendTargets targets, ClientSessions sessions, Statuses statuses) {
         this.core = core;
         this.brokers = brokers;
         this.sessions = sessions;
         this.statuses = statuses;
-        recentRoutes = new RecentRoutes(core);
+        this.targets = targets;
         traces = new Traces(core);
     }
 
@@ -66,7 +59,7 @@ final class Producing {
         TopicConfig own = core.topic(topic);
         long maxBodyBytes = core.config().get(BrokerKeys.MAX_MESSAGE_SIZE);
         List<IncomingMessage> messages = new ArrayList<>(request.getMessagesCount());
-        boolean needsRoute = own == null;
+        boolean hasKeys = false;
         for (Message message : request.getMessagesList()) {
             if (!message.getTopic().getName().equals(topic)) {
                 throw new ApiException(Code.MESSAGE_CORRUPTED, "the messages of one call must have the same topic");
@@ -76,11 +69,10 @@ final class Producing {
             if (checked.type() == MessageType.TRANSACTION) {
                 sessions.of(caller).sendsHalfMessages(topic);
             }
-            needsRoute |= checked.orderingKey() != null;
+            hasKeys |= checked.orderingKey() != null;
             messages.add(checked);
         }
-        return (needsRoute ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic))
-                .thenCompose(route -> send(messages, caller, own, route));
+        return targets.candidates(topic, own, hasKeys).thenCompose(candidates -> send(messages, caller, candidates));
     }
 
     private static void checkType(MessageType type, @Nullable TopicConfig topic) {
@@ -100,21 +92,22 @@ final class Producing {
     }
 
     private CompletableFuture<SendMessageResponse> send(
-            List<IncomingMessage> messages, Caller caller, @Nullable TopicConfig own, Optional<TopicRoute> route) {
+            List<IncomingMessage> messages, Caller caller, SendTargets.Candidates candidates) {
         if (messages.size() == 1) {
-            return sendOne(messages.get(0), caller, own, route);
+            return sendOne(messages.get(0), caller, candidates);
         }
-        List<MessageQueue> targets =
-                messages.stream().map(message -> target(message, own, route)).toList();
+        List<MessageQueue> queues = messages.stream()
+                .map(message -> targets.of(message, candidates))
+                .toList();
         SendMessageResponse.Builder response = SendMessageResponse.newBuilder();
         CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (int i = 0; i < messages.size(); i++) {
             IncomingMessage message = messages.get(i);
-            MessageQueue target = targets.get(i);
+            MessageQueue target = queues.get(i);
             // An ordered message must not overtake an earlier one of the call.
             CompletableFuture<SendResultEntry> stored = message.orderingKey() != null
                     ? all.thenCompose(earlier -> store(message, target, caller))
-                    : storeAnywhere(message, target, caller, route);
+                    : storeAnywhere(message, target, caller, candidates);
             all = all.thenAcceptBoth(stored, (earlier, entry) -> response.addEntries(entry));
         }
         return all.thenApply(done -> response.setStatus(Statuses.ofAll(response.getEntriesList().stream()
@@ -125,98 +118,26 @@ final class Producing {
 
     /** The usual call, which needs no chain of futures. */
     private CompletableFuture<SendMessageResponse> sendOne(
-            IncomingMessage message, Caller caller, @Nullable TopicConfig own, Optional<TopicRoute> route) {
-        MessageQueue target = target(message, own, route);
+            IncomingMessage message, Caller caller, SendTargets.Candidates candidates) {
+        MessageQueue target = targets.of(message, candidates);
         return (message.orderingKey() != null
                         ? store(message, target, caller)
-                        : storeAnywhere(message, target, caller, route))
+                        : storeAnywhere(message, target, caller, candidates))
                 .thenApply(entry -> SendMessageResponse.newBuilder()
                         .setStatus(entry.getStatus())
                         .addEntries(entry)
                         .build());
     }
 
-    /**
-     * The queue id of the request is ignored, because clients hash message groups differently. This is the formula of Apache
-     * RocketMQ's proxy, so order holds across languages and across a migration.
-     */
-    private MessageQueue target(IncomingMessage message, @Nullable TopicConfig own, Optional<TopicRoute> route) {
-        String topic = message.message().getTopic().getName();
-        String key = message.orderingKey();
-        if (own != null && key == null && !isBypassed(route)) {
-            return new MessageQueue(topic, brokers.ownName(), -1);
-        }
-        // A lite topic stays with a group that is electing its master, because it would lose its order elsewhere.
-        List<QueueData> writable = writable(route, message.type() == MessageType.LITE);
-        if (own != null && !core.cluster().hasNameServers()) {
-            writable = List.of(new QueueData(brokers.ownName(), 0, own.writeQueues(), own.permission(), 0));
-        }
-        int count = writable.stream().mapToInt(QueueData::writeQueues).sum();
-        if (count == 0) {
-            throw route.isEmpty()
-                    ? new ApiException(Code.TOPIC_NOT_FOUND, "topic[" + topic + "] has no route; create it first")
-                    : new ApiException(Code.FORBIDDEN, "topic[" + topic + "] has no writable queue");
-        }
-        int index = key != null
-                ? Hashing.consistentHash(key.hashCode(), count)
-                : ThreadLocalRandom.current().nextInt(count);
-        int broker = 0;
-        while (index >= writable.get(broker).writeQueues()) {
-            index -= writable.get(broker++).writeQueues();
-        }
-        return new MessageQueue(topic, writable.get(broker).brokerName(), index);
-    }
-
-    /** Sorted by broker name. */
-    private static List<QueueData> writable(Optional<TopicRoute> route, boolean withMasterless) {
-        return route.stream()
-                .flatMap(known -> known.queues().stream().filter(queues -> isWritable(known, queues, withMasterless)))
-                .sorted(Comparator.comparing(QueueData::brokerName))
-                .toList();
-    }
-
-    private static boolean isWritable(TopicRoute route, QueueData queues, boolean withMasterless) {
-        return queues.writeQueues() > 0
-                && (Brokers.masterOf(route, queues.brokerName()).isPresent()
-                        ? (queues.permission() & Permission.WRITE) != 0
-                        : withMasterless);
-    }
-
-    /** Whether the route sends writes past this broker, as after a fence. The Go and Rust SDKs ignore that. */
-    private boolean isBypassed(Optional<TopicRoute> route) {
-        if (route.isEmpty()) {
-            return false;
-        }
-        boolean listed = false;
-        boolean otherWritable = false;
-        for (QueueData queues : route.get().queues()) {
-            boolean own = queues.brokerName().equals(brokers.ownName());
-            boolean writable = isWritable(route.get(), queues, false);
-            if (own && writable) {
-                return false;
-            }
-            listed |= own;
-            otherWritable |= writable;
-        }
-        return listed && otherWritable;
-    }
-
     /** Tries a second broker if the first is read-only and the route does not show it yet. Rust's SDK does not retry. */
     private CompletableFuture<SendResultEntry> storeAnywhere(
-            IncomingMessage message, MessageQueue target, Caller caller, Optional<TopicRoute> route) {
-        return store(message, target, caller).thenCompose(entry -> {
-            List<QueueData> others = entry.getStatus().getCode() != Code.FORBIDDEN
-                    ? List.of()
-                    : writable(route, false).stream()
-                            .filter(queues -> !queues.brokerName().equals(target.brokerName()))
-                            .toList();
-            if (others.isEmpty()) {
-                return CompletableFuture.completedFuture(entry);
-            }
-            String other = others.get(ThreadLocalRandom.current().nextInt(others.size()))
-                    .brokerName();
-            return store(message, new MessageQueue(target.topic(), other, -1), caller);
-        });
+            IncomingMessage message, MessageQueue target, Caller caller, SendTargets.Candidates candidates) {
+        return store(message, target, caller)
+                .thenCompose(entry -> entry.getStatus().getCode() != Code.FORBIDDEN
+                        ? CompletableFuture.completedFuture(entry)
+                        : targets.other(target, candidates)
+                                .thenCompose(other -> other.map(queue -> store(message, queue, caller))
+                                        .orElseGet(() -> CompletableFuture.completedFuture(entry))));
     }
 
     private CompletableFuture<SendResultEntry> store(IncomingMessage message, MessageQueue target, Caller caller) {

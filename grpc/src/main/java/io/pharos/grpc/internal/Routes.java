@@ -14,57 +14,40 @@ import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.Resource;
-import com.github.benmanes.caffeine.cache.AsyncCache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.net.InetAddresses;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
-import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.QueueData;
-import io.pharos.remoting.LogLimiter;
-import java.time.Duration;
+import io.pharos.protocol.route.TopicRoute;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** QueryRoute and QueryAssignment: the queues of a topic on all masters that serve gRPC. Thread-safe. */
 final class Routes {
-    private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
-    private static final Duration ENDPOINT_TIMEOUT = Duration.ofMillis(1_500);
-    private static final Duration ENDPOINT_LIFETIME = Duration.ofSeconds(2);
-    private static final int MAX_CACHED_ENDPOINTS = 10_000;
-    private static final GetGrpcEndpoint.Answer NO_ENDPOINT = new GetGrpcEndpoint.Answer("", 0, "");
     private static final int READ = io.pharos.protocol.route.Permission.READ;
     private static final int WRITE = io.pharos.protocol.route.Permission.WRITE;
 
     private final BrokerCore core;
     private final String ownName;
     private final boolean proxy;
-    private final LogLimiter noise;
-    private final AsyncCache<List<String>, GetGrpcEndpoint.Answer> endpoints;
+    private final BrokerEndpoints endpoints;
+    private final SendTargets targets;
 
     /** {@code isSelf} is false on a slave, which has the name of its master. */
     private record Master(QueueData queues, GetGrpcEndpoint.Answer endpoint, boolean isSelf) {}
 
-    Routes(BrokerCore core, Brokers brokers) {
+    Routes(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints, SendTargets targets) {
         this.core = core;
         ownName = brokers.ownName();
         proxy = brokers.isProxy();
-        noise = new LogLimiter(core.clock(), "brokers without gRPC", Duration.ofMinutes(5), 5);
-        endpoints = Caffeine.newBuilder()
-                .executor(Runnable::run)
-                .ticker(core.clock()::monotonicNanos)
-                .expireAfterWrite(ENDPOINT_LIFETIME)
-                .maximumSize(MAX_CACHED_ENDPOINTS)
-                .buildAsync();
+        this.endpoints = endpoints;
+        this.targets = targets;
     }
 
     CompletableFuture<QueryRouteResponse> queryRoute(QueryRouteRequest request) {
@@ -132,56 +115,28 @@ final class Routes {
                     .map(queues -> new Master(queues, core.grpcEndpoint(topic), true))
                     .toList());
         }
-        return core.cluster().route(topic).thenCompose(route -> {
-            List<CompletableFuture<Master>> masters = route.stream()
-                    .flatMap(known -> known.queues().stream()
-                            .sorted(Comparator.comparing(QueueData::brokerName))
-                            .flatMap(queues -> Brokers.masterOf(known, queues.brokerName()).stream()
-                                    .map(address -> endpoint(address, topic)
-                                            .thenApply(endpoint -> new Master(queues, endpoint, isOwn(address))))))
-                    .toList();
-            return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> masters.stream()
-                            .map(CompletableFuture::join)
-                            .filter(master -> isUsable(master.endpoint))
-                            .toList());
-        });
+        return core.cluster()
+                .route(topic)
+                .thenCompose(route ->
+                        route.isEmpty() ? CompletableFuture.completedFuture(List.of()) : masters(topic, route.get()));
     }
 
-    /** A proxy forwards calls to any Pharos broker, also to one without a gRPC port. */
-    private boolean isUsable(GetGrpcEndpoint.Answer endpoint) {
-        return proxy ? !endpoint.equals(NO_ENDPOINT) : endpoint.port() > 0;
-    }
-
-    private boolean isOwn(String address) {
-        return address.equals(core.config().address());
-    }
-
-    private CompletableFuture<GetGrpcEndpoint.Answer> endpoint(String address, String topic) {
-        if (isOwn(address)) {
-            return CompletableFuture.completedFuture(core.grpcEndpoint(topic));
-        }
-        return endpoints.get(
-                List.of(address, topic),
-                (key, executor) -> core.cluster()
-                        .callAsBroker(address, new GetGrpcEndpoint(topic), ENDPOINT_TIMEOUT)
-                        .handle((response, failure) -> {
-                            GetGrpcEndpoint.Answer endpoint =
-                                    response != null && response.code() == ResponseCode.SUCCESS
-                                            ? GetGrpcEndpoint.Answer.from(response.ext())
-                                            : NO_ENDPOINT;
-                            if (!isUsable(endpoint) && noise.allows()) {
-                                LOG.warn(
-                                        "gRPC clients cannot use a broker of this topic broker=[{}] topic=[{}] reason=[{}]",
-                                        Quoted.bounded(address),
-                                        topic,
-                                        response == null
-                                                ? failure
-                                                : Quoted.bounded(Objects.requireNonNullElse(
-                                                        response.remark(), "its grpcServerPort is not set")));
-                            }
-                            return endpoint;
-                        }));
+    private CompletableFuture<List<Master>> masters(String topic, TopicRoute route) {
+        List<CompletableFuture<Optional<Master>>> masters = route.queues().stream()
+                .sorted(Comparator.comparing(QueueData::brokerName))
+                .flatMap(queues -> Brokers.masterOf(route, queues.brokerName()).stream()
+                        .map(address -> endpoints
+                                .of(address, topic)
+                                .thenApply(usable -> usable.map(
+                                        endpoint -> new Master(queues, endpoint, endpoints.isOwn(address))))))
+                .toList();
+        return CompletableFuture.allOf(masters.toArray(CompletableFuture<?>[]::new))
+                .thenCombine(endpoints.excludedFrom(route, topic), (all, excluded) -> {
+                    targets.routeQueried(topic, route, excluded);
+                    return masters.stream()
+                            .flatMap(master -> master.join().stream())
+                            .toList();
+                });
     }
 
     private static Stream<MessageQueue> queuesOf(Master master, Resource topic, Endpoints endpoints) {

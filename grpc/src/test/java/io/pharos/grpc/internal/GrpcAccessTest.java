@@ -51,6 +51,7 @@ import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -65,10 +66,12 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and their rights over gRPC, at the broker that has the topic and through another one. */
+@Tag(Tags.INTEGRATION)
 class GrpcAccessTest {
     private static final Credential ROOT = new Credential("root", "root-secret");
     private static final AclEntry[] OWNER = {
@@ -260,6 +263,29 @@ class GrpcAccessTest {
         assertThat(receive(connect(rig, "successor"), receiveRequest(10_000, 60_000))
                         .bodies())
                 .containsExactly("held");
+    }
+
+    @Test
+    void whitelistOfRequestCodesExemptsNoCall() throws Exception {
+        try (GrpcRig listing = new GrpcRig(
+                directory.resolve("listing"),
+                clock,
+                "authenticationEnabled",
+                "true",
+                "authorizationEnabled",
+                "true",
+                "authorizationWhitelist",
+                "10,310",
+                "initAuthenticationUser",
+                "{\"username\":\"root\",\"password\":\"root-secret\"}")) {
+            asRoot(
+                    listing,
+                    new CreateTopic(
+                            new TopicConfig("Orders", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
+            asRoot(listing, new AddUser(new UserDetails(new UserInfo("nobody", "secret", false, true), List.of())));
+
+            assertStatus(send(connect(listing, "nobody"), message("m")), Code.UNAUTHORIZED, "Topic:Orders");
+        }
     }
 
     @Test

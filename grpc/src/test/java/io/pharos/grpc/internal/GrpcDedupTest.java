@@ -7,13 +7,16 @@ import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendResultEntry;
 import io.grpc.Channel;
 import io.pharos.base.Clock;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class GrpcDedupTest {
     @Test
     void repeatedCallGetsTheFirstReceipts(@TempDir Path directory) throws Exception {

@@ -36,6 +36,7 @@ import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,12 +45,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays the call sequences in which the SDKs differ, against one broker. */
+@Tag(Tags.INTEGRATION)
 class SdkSequencesTest {
     private static final long LONG = 600_000;
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -18,20 +18,26 @@ import static org.awaitility.Awaitility.await;
 
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Channel;
 import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
 import io.pharos.grpc.internal.GrpcRig.Exchange;
 import io.pharos.grpc.internal.GrpcRig.Received;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,12 +48,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Addresses, and calls that arrive at another broker than the one that has the message. */
+@Tag(Tags.INTEGRATION)
 class SeveralBrokersTest {
     private static final long LONG = 600_000;
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -216,5 +224,64 @@ class SeveralBrokersTest {
                 .until(() -> a.remoting(new GetProducerConnectionList(TOPIC.getName()))
                                 .code()
                         != 0);
+    }
+
+    private static Message.Builder ordered(int key) {
+        Message.Builder message = message("m");
+        message.getSystemPropertiesBuilder().setMessageGroup("group" + key);
+        return message;
+    }
+
+    private static long countAccepted(Channel client) {
+        return IntStream.range(0, 40)
+                .filter(key -> send(client, ordered(key)).getCode() == Code.OK)
+                .count();
+    }
+
+    @Test
+    void messageGroupsWaitForARestartingBrokerAndMoveAfterTwoMinutes() throws Exception {
+        start();
+        Channel client = a.connect("client");
+        assertThat(countAccepted(client)).isEqualTo(40);
+        long own = stored(a);
+
+        b.broker.close();
+        await().atMost(MINUTE).until(() -> route(client).size() == 2);
+
+        assertThat(countAccepted(client)).isEqualTo(own).isBetween(1L, 39L);
+        assertThat(stored(a)).isEqualTo(2 * own);
+        clock.skip(121_000);
+        assertThat(countAccepted(client)).isEqualTo(40);
+    }
+
+    @Test
+    void nothingIsSentToABrokerWithoutAGrpcPort() throws Exception {
+        start();
+        Map<String, String> flags = Map.of(
+                "bindAddress", "127.0.0.1",
+                "listenPort", Integer.toString(TestPorts.reserve()),
+                "metricsPort", "-1",
+                "brokerName", "c",
+                "namesrvAddr", names.address(),
+                "mappedFileSizeCommitLog", "33554432",
+                "storePathRootDir", directory.resolve("c").toString());
+        try (Broker remotingOnly =
+                Broker.start(BrokerConfig.reader().flags(flags).build(), clock)) {
+            TopicConfig topic = new TopicConfig(TOPIC.getName(), 8, 8, 6, 0, false, "SINGLE_TAG", Map.of());
+            a.remoting(remotingOnly.address(), new CreateTopic(topic, "TBW102", null));
+            await().atMost(MINUTE)
+                    .until(() -> a.broker
+                                    .core()
+                                    .cluster()
+                                    .route(TOPIC.getName())
+                                    .join()
+                                    .orElseThrow()
+                                    .queues()
+                                    .size()
+                            == 3);
+
+            assertThat(countAccepted(a.connect("client"))).isEqualTo(40);
+            assertThat(stored(a) + stored(b)).isEqualTo(40);
+        }
     }
 }

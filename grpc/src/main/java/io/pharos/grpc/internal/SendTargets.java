@@ -1,0 +1,184 @@
+package io.pharos.grpc.internal;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.MessageType;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.google.common.hash.Hashing;
+import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.TopicRoute;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the broker and queue of each message that a producer sends. Thread-safe. */
+final class SendTargets {
+    private static final Duration LAYOUT_LIFETIME = Duration.ofMinutes(10);
+    private static final int MAX_LAYOUTS = 10_000;
+
+    private final BrokerCore core;
+    private final String ownName;
+    private final BrokerEndpoints endpoints;
+    private final RecentRoutes recentRoutes;
+    private final LoadingCache<String, KeyLayout> layouts;
+
+    /**
+     * Where the messages of one call can go.
+     *
+     * @param own null if this broker does not have the topic
+     * @param excluded brokers that gRPC consumers cannot use; empty if all messages stay on this broker
+     */
+    record Candidates(String topic, @Nullable TopicConfig own, Optional<TopicRoute> route, Set<String> excluded) {}
+
+    SendTargets(BrokerCore core, Brokers brokers, BrokerEndpoints endpoints) {
+        this.core = core;
+        this.endpoints = endpoints;
+        ownName = brokers.ownName();
+        recentRoutes = new RecentRoutes(core);
+        layouts = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(core.clock()::monotonicNanos)
+                .expireAfterAccess(LAYOUT_LIFETIME)
+                .maximumSize(MAX_LAYOUTS)
+                .build(topic -> new KeyLayout());
+    }
+
+    /** {@code hasKeys} is whether a message of the call has a message group or a lite topic. */
+    CompletableFuture<Candidates> candidates(String topic, @Nullable TopicConfig own, boolean hasKeys) {
+        boolean needsRoute = hasKeys || own == null;
+        return (needsRoute ? core.cluster().cachedRoute(topic) : recentRoutes.of(topic)).thenCompose(route -> {
+            Candidates all = new Candidates(topic, own, route, Set.of());
+            return needsRoute || isBypassed(all) ? withExclusions(all) : CompletableFuture.completedFuture(all);
+        });
+    }
+
+    private CompletableFuture<Candidates> withExclusions(Candidates all) {
+        return all.route.isEmpty()
+                ? CompletableFuture.completedFuture(all)
+                : endpoints
+                        .excludedFrom(all.route.get(), all.topic)
+                        .thenApply(excluded -> new Candidates(all.topic, all.own, all.route, excluded));
+    }
+
+    /** Remembers the brokers of a route that a client has asked for, in case one is gone by its first send. */
+    void routeQueried(String topic, TopicRoute route, Set<String> excluded) {
+        List<QueueData> unused =
+                layouts.get(topic).update(route, excluded, false, core.clock().monotonicNanos());
+    }
+
+    /**
+     * The queue id of the request is ignored, because clients hash message groups differently. This is the formula of Apache
+     * RocketMQ's proxy, so order holds across languages and across a migration.
+     */
+    MessageQueue of(IncomingMessage message, Candidates candidates) {
+        String topic = candidates.topic;
+        String key = message.orderingKey();
+        if (candidates.own != null && key == null && !isBypassed(candidates)) {
+            return new MessageQueue(topic, ownName, -1);
+        }
+        List<QueueData> queues = key == null ? writable(candidates) : layout(message, candidates);
+        int count = queues.stream().mapToInt(QueueData::writeQueues).sum();
+        if (count == 0) {
+            throw candidates.route.isEmpty()
+                    ? new ApiException(Code.TOPIC_NOT_FOUND, "topic[" + topic + "] has no route; create it first")
+                    : new ApiException(
+                            Code.FORBIDDEN, "topic[" + topic + "] has no writable queue on a broker that serves gRPC");
+        }
+        int index = key != null
+                ? Hashing.consistentHash(key.hashCode(), count)
+                : ThreadLocalRandom.current().nextInt(count);
+        int broker = 0;
+        while (index >= queues.get(broker).writeQueues()) {
+            index -= queues.get(broker++).writeQueues();
+        }
+        String name = queues.get(broker).brokerName();
+        if (candidates.excluded.contains(name)) {
+            throw new ApiException(
+                    Code.INTERNAL_SERVER_ERROR,
+                    "broker[" + name + "] keeps this message's order, and does not serve gRPC now; try again");
+        }
+        return new MessageQueue(topic, name, index);
+    }
+
+    /** Another writable broker than the one that has refused a message, if there is one. */
+    CompletableFuture<Optional<MessageQueue>> other(MessageQueue refused, Candidates candidates) {
+        return withExclusions(candidates).thenApply(usable -> {
+            List<MessageQueue> others = writable(usable).stream()
+                    .map(queues -> new MessageQueue(refused.topic(), queues.brokerName(), -1))
+                    .filter(queue -> !queue.brokerName().equals(refused.brokerName()))
+                    .toList();
+            return others.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(others.get(ThreadLocalRandom.current().nextInt(others.size())));
+        });
+    }
+
+    private List<QueueData> layout(IncomingMessage message, Candidates candidates) {
+        TopicConfig own = candidates.own;
+        QueueData ownQueues = own == null ? null : new QueueData(ownName, 0, own.writeQueues(), own.permission(), 0);
+        if (ownQueues != null && !core.cluster().hasNameServers()) {
+            return List.of(ownQueues);
+        }
+        if (candidates.route.isEmpty()) {
+            return List.of();
+        }
+        TopicRoute route = candidates.route.get();
+        List<QueueData> layout = layouts.get(candidates.topic)
+                .update(
+                        route,
+                        candidates.excluded,
+                        message.type() == MessageType.LITE,
+                        core.clock().monotonicNanos());
+        // After a restart, this broker serves before the name servers list it.
+        boolean isUnlisted = Stream.concat(route.queues().stream(), layout.stream())
+                .noneMatch(queues -> queues.brokerName().equals(ownName));
+        return ownQueues != null && isUnlisted && (ownQueues.permission() & Permission.WRITE) != 0
+                ? Stream.concat(layout.stream(), Stream.of(ownQueues))
+                        .sorted(Comparator.comparing(QueueData::brokerName))
+                        .toList()
+                : layout;
+    }
+
+    private static List<QueueData> writable(Candidates candidates) {
+        return candidates.route.stream()
+                .flatMap(route -> route.queues().stream().filter(queues -> isWritable(candidates, route, queues)))
+                .toList();
+    }
+
+    private static boolean isWritable(Candidates candidates, TopicRoute route, QueueData queues) {
+        return queues.writeQueues() > 0
+                && (queues.permission() & Permission.WRITE) != 0
+                && Brokers.masterOf(route, queues.brokerName()).isPresent()
+                && !candidates.excluded.contains(queues.brokerName());
+    }
+
+    /** Whether the route sends writes past this broker, as after a fence. The Go and Rust SDKs ignore that. */
+    private boolean isBypassed(Candidates candidates) {
+        if (candidates.route.isEmpty()) {
+            return false;
+        }
+        TopicRoute route = candidates.route.get();
+        boolean listed = false;
+        boolean otherWritable = false;
+        for (QueueData queues : route.queues()) {
+            boolean own = queues.brokerName().equals(ownName);
+            boolean writable = isWritable(candidates, route, queues);
+            if (own && writable) {
+                return false;
+            }
+            listed |= own;
+            otherWritable |= writable;
+        }
+        return listed && otherWritable;
+    }
+}
