@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.internal.cli.Environment;
-import io.pharos.client.internal.BodyCodec;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;

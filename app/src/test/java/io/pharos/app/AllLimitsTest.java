@@ -27,6 +27,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,10 +48,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on the default heap reaches all its limits at once, keeps serving, and restarts. */
+@Tag(Tags.INTEGRATION)
 class AllLimitsTest {
     private static final String TOPIC = "orders";
     private static final int QUEUES = 1_000;

@@ -2,16 +2,24 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.internal.cli.Environment;
+import io.pharos.protocol.broker.CreateGroup;
+import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.TestPorts;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,14 +31,14 @@ class ApplyCommandTest {
     private Path directory;
 
     private TestCluster cluster;
+    private List<BrokerClient> brokers;
     private String example;
     private String secret = "first";
 
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(directory, 1);
-        cluster.startBroker("broker-a");
-        cluster.startBroker("broker-b");
+        brokers = List.of(cluster.startBroker("broker-a"), cluster.startBroker("broker-b"));
         example = Files.readString(Path.of("../docs/apply.md"))
                 .split("```", -1)[1]
                 .replaceFirst("yaml\n", "");
@@ -59,6 +67,18 @@ class ApplyCommandTest {
     }
 
     @Test
+    void groupThatIsDownIsNamedUnlessItWasFenced() throws Exception {
+        cluster.startBroker("retired");
+        cluster.ok("fence set retired -y");
+        cluster.stopBroker("retired");
+        cluster.stopBroker("broker-b");
+
+        assertThat(apply(1, "topics: {orders: }", ""))
+                .contains("+ topic orders on broker-a", "broker-b has no registered replica")
+                .doesNotContain("retired");
+    }
+
+    @Test
     void secondRunAndExportedFileChangeNothing() throws Exception {
         String empty = cluster.ok("export");
         assertThat(apply(0, example, " --dry-run"))
@@ -81,6 +101,49 @@ class ApplyCommandTest {
         assertThat(apply(0, cluster.ok("export -o json"), " --prune")).isEqualTo("No changes.\n");
     }
 
+    @Test
+    void everySettingSurvivesAnExportToAnEmptyCluster() throws Exception {
+        GroupConfig group = GroupConfig.decode(StandardCharsets.UTF_8.encode("""
+                {"groupName": "billing", "retryMaxTimes": -1, "retryQueueNums": 0, "consumeTimeoutMinute": 3, "brokerId": 2,
+                 "consumeFromMinEnable": false, "notifyConsumerIdsChangedEnable": false, "whichBrokerWhenConsumeSlowly": 3,
+                 "groupSysFlag": 1, "subscriptionDataSet":[{"expression":"7","topic":"closed","version":5000000000}],
+                 "groupRetryPolicy":{"exponentialRetryPolicy":{"initial":100,"max":9000,"multiplier":3},"type":"EXPONENTIAL"}}
+                """));
+        for (BrokerClient broker : brokers) {
+            boolean first = broker.name().equals("broker-a");
+            broker.call(new CreateGroup(first ? group : GroupConfig.of("billing")));
+            Stream.of(
+                            new TopicConfig("closed", 32, 0, 6, 0, false, "SINGLE_TAG", Map.of()),
+                            new TopicConfig("growing", 2, 4, 7, 1, true, "MULTI_TAG", Map.of()),
+                            new TopicConfig("uneven", 32, first ? 0 : 16, 6, 0, false, "SINGLE_TAG", Map.of()),
+                            new TopicConfig(
+                                    "unequal", first ? 2 : 4, 2, first ? 4 : 6, 0, false, "SINGLE_TAG", Map.of()))
+                    .forEach(topic -> broker.call(new CreateTopic(topic, "TBW102", null)));
+        }
+        String exported = exported();
+        assertThat(apply(0, exported, "")).isEqualTo("No changes.\n");
+        List<List<Object>> wanted = settings();
+        cluster.close();
+        cluster = new TestCluster(Files.createDirectory(directory.resolve("empty")), 1);
+        brokers = List.of(cluster.startBroker("broker-a"), cluster.startBroker("broker-b"));
+
+        assertThat(apply(0, exported, "")).contains("more write queues than read queues");
+
+        assertThat(settings()).isEqualTo(wanted);
+        assertThat(apply(0, exported, "")).isEqualTo("No changes.\n");
+        assertThat(apply(1, exported.replace("initial", "inital"), "")).contains("did you mean initial?");
+    }
+
+    private List<List<Object>> settings() {
+        return brokers.stream()
+                .map(broker -> List.of(
+                        Stream.of("closed", "growing", "uneven", "unequal")
+                                .map(name -> broker.topics().get(name))
+                                .toList(),
+                        broker.groups().get("billing")))
+                .toList();
+    }
+
     /** With its indentation. */
     private String exported() {
         StringWriter out = new StringWriter();
@@ -93,6 +156,33 @@ class ApplyCommandTest {
                         cluster.addresses()))
                 .isZero();
         return out.toString();
+    }
+
+    @Test
+    void savedCredentialAndVariableWithANewlineGiveTheSecretItself() throws Exception {
+        cluster.ok("user create billing --save " + directory.resolve("billing.json"));
+        cluster.ok("user create shop --secret-file " + Files.writeString(directory.resolve("shop"), "first"));
+        secret = "first\n";
+
+        assertThat(apply(
+                        0,
+                        "users:\n  billing: {secret: {file: billing.json}}\n  shop: {secret: {env: SHOP_SECRET}}",
+                        ""))
+                .isEqualTo("No changes.\n");
+    }
+
+    @Test
+    void readsUtf16FromStandardInputAndMergesLists() {
+        String text =
+                "topics: # \u0093\n  a: &a {queues: 2}\n  b: &b {queues: 3, ordered: true}\n  c: {<<: [*a, *b]}\n";
+        Environment piped = new Environment(
+                Map.of("NAMESRV_ADDR", cluster.addresses()),
+                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_16)),
+                false,
+                false);
+
+        assertThat(TestCluster.run(piped, "apply --dry-run -f -").out())
+                .containsPattern("topic c on broker-a: .*queues 2.*ordered|topic c on broker-a: .*ordered.*queues 2");
     }
 
     @Test

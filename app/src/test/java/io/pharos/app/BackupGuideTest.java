@@ -9,6 +9,7 @@ import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Minio;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,11 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/backup.md. */
+@Tag(Tags.INTEGRATION)
 class BackupGuideTest {
     private static final String RESTORE =
             "restore --from s3://pharos/broker-a --data /var/lib/pharos/broker -c broker.conf";
@@ -42,7 +44,6 @@ class BackupGuideTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void aWholeClusterIsRestoredFromMinio() throws Exception {
         Optional<Minio> started = Minio.start(directory.resolve("minio"), "backup and restore with MinIO");
         assumeTrue(started.isPresent());

@@ -8,18 +8,21 @@ import io.pharos.broker.Broker;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker in a process of its own that is told to stop. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class BrokerStopTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -18,6 +18,8 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,13 +28,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deduplication through the command line and the Java client, and through kills of a broker with the default heap. */
+@Tag(Tags.SCALED)
+@Tag(Tags.INTEGRATION)
 class DeduplicationTest {
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-    private static final int IDS = LONG ? 20_000_000 : 100_000;
+    private static final int IDS = Soak.count(100_000, 20_000_000);
     private static final int BATCH = 2_000;
 
     @TempDir
@@ -76,7 +80,7 @@ class DeduplicationTest {
         }
     }
 
-    /** The long run has so many ids that different ones share their hash bits in the index. */
+    /** A soak run has so many ids that different ones share their hash bits in the index. */
     @Test
     void everyIdOutlivesAKill() throws Exception {
         String address = "127.0.0.1:" + TestPorts.reserve();

@@ -16,6 +16,8 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,13 +31,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a broker process while it stores, delivers and recalls timers and ends transactions. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class DeferredKillTest {
     private static final String TOPIC = "orders";
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 1;
+    private static final int ROUNDS = Soak.count(1, 20);
 
     private final String address = "127.0.0.1:" + TestPorts.reserve();
     private final AdminClient admin =

@@ -18,6 +18,7 @@ import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.net.URI;
@@ -31,10 +32,12 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions, timed messages and SQL filters through the Java client, the command line and a drain. */
+@Tag(Tags.INTEGRATION)
 class DeferredMessagesTest {
     private TestCluster cluster;
     private BrokerClient old;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.CleanUp;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -16,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica's disk loses or corrupts data. The steps are those of storage.md and failover.md. */
+@Tag(Tags.INTEGRATION)
 class DiskFaultsTest {
     private static final int LARGE = 300_000;
 

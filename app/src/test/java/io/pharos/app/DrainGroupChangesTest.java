@@ -11,18 +11,21 @@ import io.pharos.admin.internal.drain.DrainStatus;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verdict of a drain when groups are added, deleted or become orderly. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class DrainGroupChangesTest {
     private TestCluster cluster;
     private BrokerClient old;

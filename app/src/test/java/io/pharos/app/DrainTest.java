@@ -19,18 +19,21 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drains a Pharos broker in this process, step by step and through the command line. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class DrainTest {
     private static final int TWO_HOURS = 18;
 

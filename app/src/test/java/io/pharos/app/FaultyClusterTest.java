@@ -5,15 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code doctor} and partial failures. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class FaultyClusterTest {
     private TestCluster cluster;
     private BrokerClient broker;
@@ -51,6 +55,21 @@ class FaultyClusterTest {
                         "[unreachable] ghost",
                         "brokerIP1")
                 .doesNotContain("[mixed_subscriptions] twins"));
+    }
+
+    @Test
+    void deadBrokerWithoutAControllerIsNamed() throws Exception {
+        cluster.startBroker("broker-b");
+        cluster.stopBroker("broker-b");
+
+        await().untilAsserted(() -> assertThat(cluster.fails("doctor")).contains("[group_down] broker-b"));
+        assertThat(cluster.expect(0, "restart --dry-run").err()).contains("broker-b would not be restarted");
+        for (String command : List.of(
+                "topic create orders", "group list", "message trace orders --key k", "topic delete orders -y")) {
+            assertThat(cluster.run(command).err()).as(command).contains("this command misses broker-b");
+        }
+        assertThat(cluster.run("topic create orders -b broker-a").err()).isEmpty();
+        assertThat(cluster.fails("export")).contains("broker-b has no registered replica");
     }
 
     @Test

@@ -11,14 +11,17 @@ import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.remoting.TlsClientConfig;
 import io.pharos.server.RemotingSetup;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestCertificate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The name server's certificate names localhost, and not 127.0.0.1. */
+@Tag(Tags.INTEGRATION)
 class HostNameVerificationTest {
     @Test
     void commandsClientsAndBrokersVerifyHostNamesOnRequest(@TempDir Path directory) throws Exception {

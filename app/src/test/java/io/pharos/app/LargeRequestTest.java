@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FrameCodec;
 import io.pharos.protocol.frame.SerializeType;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -16,12 +17,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests of the longest frame whose parts would take up the memory of a broker, which ends when it has none left. */
 @Timeout(180)
+@Tag(Tags.INTEGRATION)
 class LargeRequestTest {
     private static final int HEART_BEAT = 34;
     private static final int MAX_OFFSET = 30;

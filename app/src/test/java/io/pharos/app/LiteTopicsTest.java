@@ -132,4 +132,28 @@ class LiteTopicsTest {
         assertThatThrownBy(() -> Message.of("chats", "x").withLiteTopic("a b"))
                 .isInstanceOf(InvalidArgumentException.class);
     }
+
+    @Test
+    void deadLetterIsResentToItsNameOnceTheOperatorAcceptsOtherReaders() {
+        cluster.ok("topic create chats --attribute message.type=LITE");
+        cluster.ok("group create gateways --max-retries 0 --attribute lite.bind.topic=chats");
+        cluster.ok("group create audit --attribute lite.bind.topic=chats");
+        cluster.ok("produce chats poison --lite alice");
+        cluster.ok("produce chats next --lite alice");
+        try (LiteConsumer consumer = client.consumer("gateways").startLite("chats")) {
+            consumer.subscribe("alice");
+            consumer.receive(32, LONG, LONG).forEach(popped -> consumer.changeInvisibleTime(popped, Duration.ZERO));
+            PoppedMessage next = consumer.receive(32, LONG, LONG).get(0);
+            assertThat(next.message().text()).isEqualTo("next");
+            consumer.ack(next);
+
+            assertThat(cluster.run("dlq resend gateways --yes").toString()).contains("audit", "--all-groups");
+            assertThat(cluster.ok("dlq resend gateways --all-groups --yes")).contains("1 resent");
+
+            assertThat(consumer.receive(32, LONG, LONG))
+                    .extracting(
+                            popped -> popped.message().text() + popped.message().retries())
+                    .containsExactly("poison0");
+        }
+    }
 }

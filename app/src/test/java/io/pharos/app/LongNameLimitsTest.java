@@ -19,6 +19,7 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,11 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on the default heap reaches its limits with the longest names, refuses more, and restarts. */
+@Tag(Tags.INTEGRATION)
 class LongNameLimitsTest {
     private static final String TOPIC = "t".repeat(127);
     private static final String GROUP = "g".repeat(255);
@@ -63,14 +65,14 @@ class LongNameLimitsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void openTransactionsReachTheirLimit() throws Exception {
         assertThat(fillAndRestart(n -> half(GROUP, "%032d".formatted(n)), 100, "open transactions"))
                 .isGreaterThan(125_000);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void popQueuesReachTheirLimit() throws Exception {
         IntFunction<Request> pop = n -> new PopMessage(
                 name('g', n).substring(255 - MAX_CONSUMER_GROUP),
@@ -89,7 +91,7 @@ class LongNameLimitsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void usersAreLimitedByTheMemoryBudget() throws Exception {
         IntFunction<Request> user = n -> new AddUser(new UserDetails(
                 new UserInfo("user" + n, "secret", false, true),

@@ -3,15 +3,18 @@ package io.pharos.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.restart.StopCheck;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.INTEGRATION)
 class OkToStopTest {
     private static final String YES = "OK to stop";
 

@@ -178,6 +178,7 @@ final class ReplicaRig implements AutoCloseable {
                                 "brokerIP1=127.0.0.1",
                                 "metricsPort=-1",
                                 "brokerName=b",
+                                "clockJumpHoldSeconds=0",
                                 "listenPort=" + ports.computeIfAbsent(machine, first -> TestPorts.reserve()),
                                 "namesrvAddr=" + addresses(),
                                 "storePathRootDir=" + directory(machine),

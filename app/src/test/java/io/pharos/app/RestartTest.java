@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.restart.RestartStatus;
+import io.pharos.admin.internal.restart.RollingRestart;
+import io.pharos.admin.internal.restart.RollingRestart.Options;
+import io.pharos.admin.internal.restart.RollingRestart.Resume;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,10 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of restart.md, with servers in this process. */
+@Tag(Tags.INTEGRATION)
 class RestartTest {
     private static final String SERVERS = "{\"accessKey\":\"servers\",\"secretKey\":\"server-secret\"}";
 
@@ -88,7 +94,8 @@ class RestartTest {
         assertThat(failed.state()).isEqualTo(RestartStatus.State.FAILED);
         assertThat(failed.stepsDone()).isEqualTo(4);
 
-        assertThat(run(restart, this::restart)).contains("moved the master of b", "Restarted 6 servers");
+        assertThat(run(restart, this::restart))
+                .contains("4 of 6 servers done", "moved the master of b", "Restarted 2 servers", "The other 4");
         assertThat(calls)
                 .containsExactly(
                         "nameserver " + rig.nameServer(1),
@@ -126,6 +133,58 @@ class RestartTest {
     }
 
     @Test
+    void restartThatWasFinishedByHandIsNotResumedByTheNextOne() throws Exception {
+        rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
+        rig.start(1);
+        rig.awaitOutput("topic create orders", "ok");
+        String restart = "restart --force --exec " + hook.command();
+        assertThat(run(restart, (role, address) -> {
+                    if (role.equals("broker")) {
+                        throw new IOException("ssh failed");
+                    }
+                    restart(role, address);
+                }))
+                .contains("exited with 7");
+        assertThat(rig.run(restart + " --dry-run")).contains("1 of 2 servers done", "resuming it");
+        rig.advanceClock(Duration.ofDays(1));
+        assertThat(new RollingRestart(rig.admin(), new Options(null, Duration.ZERO, true, Resume.IF_RECENT), line -> {})
+                        .plan()
+                        .steps())
+                .noneMatch(RestartStatus.Step::done);
+        rig.advanceClock(Duration.ZERO);
+
+        rig.restart(1);
+        calls.clear();
+        rig.awaitOutput(restart + " --dry-run --resume", address(1), "yes");
+
+        assertThat(run(restart, this::restart)).contains("starting over", "Restarted 2 servers");
+        assertThat(calls).containsExactly("nameserver " + rig.nameServer(1), "broker " + address(1));
+        assertThat(rig.run("fence list")).doesNotContain("restart");
+    }
+
+    @Test
+    void deadGroupIsNamedUntilItIsRemoved() throws Exception {
+        rig = new ReplicaRig(folder, 1, "minInSyncReplicas=1");
+        rig.start(1);
+        rig.start(2, "brokerName=lost");
+        rig.awaitOutput("cluster", address(1), address(2));
+        rig.stop(2);
+        // Now only the controller remembers the group.
+        rig.stopNameServers();
+        rig.startNameServers();
+
+        rig.awaitOutput("doctor", "[group_down] lost", address(2) + " is not running", "replica remove lost --all");
+        rig.awaitOutput("restart --dry-run", "lost would not be restarted", "nothing was restarted");
+        rig.stop(1);
+        rig.awaitOutput("doctor", "[group_down] b:", "[group_down] lost");
+
+        assertThat(rig.run("replica remove lost")).contains("ID or --all");
+        rig.awaitOutput("replica remove lost --all", "confirmation required");
+        rig.awaitOutput("replica remove lost --all --yes", "Removed all replicas of lost");
+        assertThat(rig.run("doctor")).doesNotContain("[group_down] lost");
+    }
+
+    @Test
     void everyServerIsReplacedWhileTheOthersRun() throws Exception {
         rig = new ReplicaRig(folder, 1);
         rig.startGroup(3);
@@ -141,7 +200,10 @@ class RestartTest {
                 .contains("controllerDLegerPeers=n2-" + rig.controller(2) + "\n");
         assertThat(rig.run("nameserver replace " + rig.nameServer(1) + " " + rig.nameServer(2)))
                 .contains("namesrvAddr=" + rig.nameServer(2) + "\n");
+        String outdated = "restart --dry-run -n " + rig.nameServer(1) + ";" + rig.nameServer(2);
+        assertThat(rig.run(outdated)).contains(rig.nameServer(2)).doesNotContain(rig.nameServer(1));
         rig.stopNameServer(1);
+        assertThat(rig.run(outdated)).contains(rig.nameServer(2)).doesNotContain(rig.nameServer(1));
         String there = " -n " + rig.nameServer(2);
         assertThat(rig.run("fence list" + there)).contains("closed");
 

@@ -6,16 +6,19 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/retention.md and docs/tiered-storage.md. */
+@Tag(Tags.INTEGRATION)
 class StorageCommandsTest {
     @TempDir
     Path directory;
@@ -81,6 +84,59 @@ class StorageCommandsTest {
                             .code())
                     .isZero();
             assertThat(cluster.ok("storage status -t clicks")).contains("a clicks 6h", "b clicks 6h");
+        }
+    }
+
+    @Test
+    void doctorAndStatusNameAFailingTierALongWindowAndAClockJump() throws Exception {
+        Path tier = directory.resolve("tier");
+        try (ReplicaRig rig = new ReplicaRig(
+                directory,
+                1,
+                "enableControllerMode=false",
+                "tieredStoreUrl=file://" + tier,
+                "tieredWindowSeconds=1",
+                "tieredLocalBytes=1",
+                "clockJumpHoldSeconds=86400")) {
+            rig.start(1);
+            rig.awaitOutput("topic create orders -q 1 --attribute dedup.window=24h", "ok");
+            rig.send(1, "old", 3, 400_000);
+            rig.awaitOutput("storage status", "the deduplication window of topic orders keeps the last 86400 s");
+
+            Files.move(tier, directory.resolve("away"));
+            rig.send(1, "new", 1, 10);
+            rig.advanceClock(Duration.ofHours(1));
+            await().untilAsserted(() -> assertThat(rig.run("doctor"))
+                    .contains("the second tier fails", "exceeds tieredLocalBytes=1", "s ahead, and retention"));
+        }
+    }
+
+    @Test
+    void searchByKeyShowsItsMatchesAndSaysThatItIsIncomplete() throws Exception {
+        Path tier = directory.resolve("tier");
+        try (ReplicaRig rig = new ReplicaRig(
+                directory,
+                1,
+                "enableControllerMode=false",
+                "tieredStoreUrl=file://" + tier,
+                "tieredWindowSeconds=1",
+                "tieredLocalBytes=1")) {
+            rig.start(1);
+            rig.awaitOutput("topic create orders -q 1", "ok");
+            rig.send(1, "old", 1, 10, "KEYS=k");
+            rig.send(1, "filler", 3, 400_000);
+            await().until(() -> !rig.info(1, "commitLogMinOffset").equals("0"));
+            rig.send(1, "new", 1, 10, "KEYS=k");
+
+            Path away = Files.move(tier, directory.resolve("away"));
+            assertThat(rig.run("message find orders --key k"))
+                    .contains("new0")
+                    .containsPattern("incomplete|cannot be read now")
+                    .doesNotContain("old0");
+            Files.move(away, tier);
+            assertThat(rig.run("message find orders --key k"))
+                    .contains("new0", "old0")
+                    .doesNotContain("incomplete");
         }
     }
 

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,12 +33,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console must not become a way around the servers' allow lists. */
+@Tag(Tags.INTEGRATION)
 class AccessTest {
     private static TestCluster cluster;
     private static BrokerClient broker;

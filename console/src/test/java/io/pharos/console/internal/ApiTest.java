@@ -9,6 +9,7 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.drain.StopWrite;
 import io.pharos.protocol.message.MessageId;
+import io.pharos.suite.internal.Tags;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -17,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -236,7 +237,7 @@ class ApiTest {
 
     /** The broker reports a stuck queue after 30 s at the earliest. */
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void stuckQueueHasItsReason(@TempDir Path directory) throws Exception {
         try (TestCluster own = new TestCluster(directory)) {
             BrokerClient strict = own.startBroker("broker-a", Map.of("stuckQueueSeconds", "30"));

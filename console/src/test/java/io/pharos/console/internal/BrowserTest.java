@@ -16,6 +16,7 @@ import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.File;
 import java.nio.file.Files;
@@ -31,10 +32,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operates real servers through Chromium. Any script error, policy violation or request to another host fails a test. */
+@Tag(Tags.INTEGRATION)
 class BrowserTest {
     private static final String MARKUP = "<img id=injected src=x onerror=alert(1)><b>bold</b>";
 

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.drain.DrainStatus;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,10 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A drain has made a master read-only, and that master is now registered as a slave. */
+@Tag(Tags.INTEGRATION)
 class DrainAfterFailoverTest {
     private TestCluster cluster;
     private BrokerClient formerMaster;

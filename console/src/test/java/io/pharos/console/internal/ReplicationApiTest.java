@@ -21,7 +21,9 @@ class ReplicationApiTest {
             cluster.startBroker("broker-a", Map.of());
             ServerAction failing = server -> CompletableFuture.failedFuture(new IOException("no such unit"));
             RollingRestart restart = new RollingRestart(
-                    cluster.admin, new RollingRestart.Options(failing, Duration.ofMinutes(1), true, false), line -> {});
+                    cluster.admin,
+                    new RollingRestart.Options(failing, Duration.ofMinutes(1), true, RollingRestart.Resume.IF_RECENT),
+                    line -> {});
             assertThatThrownBy(restart::run).hasMessage("no such unit");
 
             JsonNode view = new ApiClient(cluster.startConsole()).get("/replication");

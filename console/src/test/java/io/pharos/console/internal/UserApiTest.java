@@ -76,6 +76,10 @@ class UserApiTest {
                     .isEqualTo("groups");
             root.expect(400, "PUT", "/quotas", "{'kind':'topic','name':'T'}");
             root.expect(404, "GET", "/users/nobody", "");
+
+            root.expect(200, "POST", "/users/shop/entries", "{'resource':'Topic:Payments','actions':'Sub'}");
+            root.expect(200, "DELETE", "/topics/Payments", "{}");
+            assertThat(root.get("/users/shop").toString()).contains("Cluster:*").doesNotContain("Payments");
         }
     }
 }

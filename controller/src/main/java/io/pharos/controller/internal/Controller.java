@@ -38,6 +38,9 @@ import io.pharos.server.access.Planes;
 import io.pharos.server.access.Who;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
+import io.pharos.server.config.internal.SecretKeys;
+import io.pharos.server.internal.OperatorCheck;
+import io.pharos.server.internal.OperatorCheck.Target;
 import io.pharos.server.internal.PeerHosts;
 import io.pharos.server.internal.Peers;
 import io.pharos.server.internal.RemotingPeers;
@@ -93,7 +96,8 @@ public final class Controller implements AutoCloseable {
      * @param directory of its state, unless the settings name another
      * @throws IOException if a port or the directory cannot be used
      */
-    public Controller(Settings config, Path directory, ServerMetrics metrics, Clock clock) throws IOException {
+    public Controller(Settings config, Path directory, ServerMetrics metrics, OperatorCheck operators, Clock clock)
+            throws IOException {
         Voters voters = Voters.of(config);
         allowed = AddressList.parse(config.get(ControllerKeys.PEER_ALLOW));
 
@@ -105,7 +109,7 @@ public final class Controller implements AutoCloseable {
             membership = new Membership(voters, root.resolve("roster"));
             String bind = config.get(ServerKeys.BIND_ADDRESS);
             checkPort(bind, voters.raftPort());
-            AccessSetup access = AccessSetup.of(config, PLANES, clock, forming);
+            AccessSetup access = AccessSetup.of(config, PLANES, clock, forming, SecretKeys.admitsOnlyServers(config));
             client = new RemotingClient("controller", RemotingSetup.ofClient(config), clock, loop);
             opened.push(client);
             Peers peers = new RemotingPeers(client, access.peerCredential());
@@ -128,7 +132,7 @@ public final class Controller implements AutoCloseable {
                             filter,
                             tls),
                     clock);
-            opened.push(listen(config, access, clock));
+            opened.push(listen(config, access, operators, clock));
         } catch (IOException | RuntimeException failure) {
             forming.close();
             closeOpened();
@@ -155,20 +159,30 @@ public final class Controller implements AutoCloseable {
         }
     }
 
-    private RemotingServer listen(Settings config, AccessSetup access, Clock clock) throws IOException {
+    private RemotingServer listen(Settings config, AccessSetup access, OperatorCheck operators, Clock clock)
+            throws IOException {
         RequestTable table = RequestTable.builder()
                 .on(loop, ReplicaHeartbeat.SPEC, this::heartbeat)
                 .beyondRates(ReplicaHeartbeat.SPEC)
-                .on(loop, ElectMaster.SPEC, this::elect)
-                .on(loop, RemoveReplicas.SPEC, this::remove)
+                .on(
+                        loop,
+                        ElectMaster.SPEC,
+                        operators.before(loop, request -> Target.ofBroker(request.brokerName()), this::elect))
+                .on(
+                        loop,
+                        RemoveReplicas.SPEC,
+                        operators.before(loop, request -> Target.ofBroker(request.brokerName()), this::remove))
                 .on(
                         loop,
                         GetSyncStateData.SPEC,
-                        Handler.answering((request, exchange) ->
-                                Reply.ok(GetSyncStateData.encode(elector.describe(request.brokerNames())))))
+                        Handler.answering(
+                                (request, exchange) -> Reply.ok(GetSyncStateData.encode(elector.describe(request)))))
                 .onEventLoop(GetControllerMetadata.SPEC, Handler.answering((request, exchange) -> metadata()))
                 .on(lookups, VoterRequest.SPEC, this::voter)
-                .on(changes, ChangeController.SPEC, Handler.answering(this::change))
+                .on(
+                        changes,
+                        ChangeController.SPEC,
+                        operators.before(changes, request -> Target.EVERYTHING, Handler.answering(this::change)))
                 .on(lookups, KnowsGroup.SPEC, Handler.answering((request, exchange) -> known.answer(request)))
                 .behind(access.rules()::gate)
                 .build();

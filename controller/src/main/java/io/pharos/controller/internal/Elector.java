@@ -211,8 +211,10 @@ public final class Elector {
         });
     }
 
-    public List<GetSyncStateData.Group> describe(List<String> names) {
+    public List<GetSyncStateData.Group> describe(GetSyncStateData request) {
         requireLeader();
+        List<String> names =
+                request.allGroups() ? store.all().stream().map(GroupState::name).toList() : request.brokerNames();
         long now = clock.monotonicNanos();
         List<GetSyncStateData.Group> described = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.extension.ExplainRoute;
 import io.pharos.protocol.extension.RouteExplanation;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,19 +31,11 @@ public final class AbsentGroups {
             names.add(broker.name());
         });
         present.failures().forEach(failure -> names.add(failure.target()));
-        ExplainRoute question = new ExplainRoute(ResourceNames.SELF_TEST_TOPIC, null, null);
         List<String> nameServers = client.nameServers().stream()
                 .filter(address -> !names.contains(address))
                 .toList();
-        return client
-                .gather(nameServers, address -> client.read(address, question, RouteExplanation::decode))
-                .value()
-                .values()
-                .stream()
-                .flatMap(explanation -> explanation.left().stream())
-                .filter(left -> left.agoMillis() < RECENT.toMillis()
-                        && clusters.contains(left.cluster())
-                        && !names.contains(left.brokerName()))
+        return departures(client, nameServers, RECENT).stream()
+                .filter(left -> clusters.contains(left.cluster()) && !names.contains(left.brokerName()))
                 .map(RouteExplanation.Left::brokerName)
                 .distinct()
                 .sorted()
@@ -51,6 +44,19 @@ public final class AbsentGroups {
                         false,
                         "not changed, because it is down; run the command again when it is back, or select the other"
                                 + " groups with --broker if it is retired"))
+                .toList();
+    }
+
+    /** The groups whose last replica has left one of these name servers within a time. They may be back elsewhere. */
+    static List<RouteExplanation.Left> departures(AdminClient client, Collection<String> nameServers, Duration within) {
+        ExplainRoute request = new ExplainRoute(ResourceNames.SELF_TEST_TOPIC, null, null);
+        return client
+                .gather(nameServers, address -> client.read(address, request, RouteExplanation::decode))
+                .value()
+                .values()
+                .stream()
+                .flatMap(explanation -> explanation.left().stream())
+                .filter(left -> left.agoMillis() < within.toMillis())
                 .toList();
     }
 }

@@ -168,9 +168,17 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     /** The ranges of a topic's first queues, whether or not they are in its configuration. */
     public List<QueueRange> ranges(String topic, int queues) {
         Map<Integer, QueueRange> ranges = new HashMap<>();
-        client.find(ref.address(), new GetTopicStatsInfo(topic), ResponseCode.TOPIC_NOT_EXIST, TopicStats::decode)
-                .ifPresent(stats -> stats.queues()
-                        .forEach((queue, ends) -> ranges.put(queue.queueId(), new QueueRange(ends.min(), ends.max()))));
+        try {
+            client.find(ref.address(), new GetTopicStatsInfo(topic), ResponseCode.TOPIC_NOT_EXIST, TopicStats::decode)
+                    .ifPresent(stats -> stats.queues()
+                            .forEach((queue, ends) ->
+                                    ranges.put(queue.queueId(), new QueueRange(ends.min(), ends.max()))));
+        } catch (AdminException refused) {
+            // The statistics need Get, whereas Sub suffices for the offsets of single queues.
+            if (!refused.isMissingRight()) {
+                throw refused;
+            }
+        }
         // Apache RocketMQ 4.9 reports only the write queues.
         return IntStream.range(0, queues)
                 .mapToObj(queueId -> ranges.computeIfAbsent(queueId, missing -> range(topic, missing)))

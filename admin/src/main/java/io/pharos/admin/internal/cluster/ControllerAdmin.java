@@ -110,9 +110,34 @@ public final class ControllerAdmin {
                 .findFirst();
     }
 
-    /** The controllers that a group's replicas are configured with. */
+    /** The leader's view of all groups. Apache RocketMQ's controller and older builds return none. */
+    List<GetSyncStateData.Group> allGroups(String leader) {
+        return client.read(leader, new GetSyncStateData(List.of(), true), GetSyncStateData::decodeGroups);
+    }
+
+    /** The controllers in the configuration of the name servers that show it to this caller. */
+    List<String> inNameServers() {
+        return client.gather(client.nameServers(), new ConfigAdmin(client)::nameServerConfig).value().values().stream()
+                .filter(config -> config.isTrue("enableControllerInNamesrv"))
+                .flatMap(config -> addresses(config.values().getOrDefault("controllerDLegerPeers", "")).stream())
+                .map(peer -> peer.substring(peer.indexOf('-') + 1))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The controllers that a group's replicas are configured with, or the name servers' if none is registered. */
     public List<String> controllersOf(String broker) {
-        BrokerRef ref = new Discovery(client).broker(broker).ref();
+        BrokerRef ref;
+        try {
+            ref = new Discovery(client).broker(broker).ref();
+        } catch (AdminException unregistered) {
+            List<String> controllers = inNameServers();
+            if (controllers.isEmpty() || group(leader(controllers), broker).isEmpty()) {
+                throw unregistered;
+            }
+            return controllers;
+        }
         List<String> replicas = Stream.concat(ref.slaves().stream(), Stream.ofNullable(ref.master()))
                 .toList();
         AdminException last = AdminException.rejected("broker " + broker + " has no registered replica");
@@ -198,6 +223,11 @@ public final class ControllerAdmin {
     /** Makes the controller forget a replica that is down and not in the sync state set. */
     public void remove(List<String> controllers, String broker, long replica) {
         client.call(leader(controllers), new RemoveReplicas(broker, List.of(replica)));
+    }
+
+    /** Makes the controller forget a group whose replicas are all down. */
+    public void removeGroup(List<String> controllers, String broker) {
+        client.call(leader(controllers), new RemoveReplicas(broker, List.of()));
     }
 
     /** The address of the leader. Throws if there is none. */

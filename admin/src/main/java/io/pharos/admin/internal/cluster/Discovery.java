@@ -12,6 +12,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.RouteCodec;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,6 +94,44 @@ public final class Discovery {
             throw AdminException.notFound(type, name, known, "see 'pharos " + type + " list'");
         }
         return new Partial<>(found, tables.failures());
+    }
+
+    /**
+     * A topic on a broker, for reading it. A caller that may not list topics gets the queues and the permission from
+     * the name servers, and no attributes.
+     */
+    public Map<String, TopicConfig> readableTopics(BrokerClient broker, String topic) {
+        try {
+            return broker.topics();
+        } catch (AdminException refused) {
+            if (!refused.isMissingRight()) {
+                throw refused;
+            }
+        }
+        GetRouteInfo request = new GetRouteInfo(topic, true, false, null);
+        Partial<Map<String, Optional<TopicRoute>>> routes = client.gather(
+                client.nameServers(),
+                address -> client.find(address, request, ResponseCode.TOPIC_NOT_EXIST, RouteCodec::decode));
+        if (routes.value().isEmpty()) {
+            routes.requireComplete();
+        }
+        return routes.value().values().stream()
+                .flatMap(Optional::stream)
+                .flatMap(route -> route.queues().stream())
+                .filter(queues -> queues.brokerName().equals(broker.name()))
+                .findFirst()
+                .map(queues -> Map.of(
+                        topic,
+                        new TopicConfig(
+                                topic,
+                                queues.readQueues(),
+                                queues.writeQueues(),
+                                queues.permission(),
+                                queues.sysFlag(),
+                                false,
+                                "SINGLE_TAG",
+                                Map.of())))
+                .orElse(Map.of());
     }
 
     /** Changes every broker that responded to a query. The other servers are reported as failed. */

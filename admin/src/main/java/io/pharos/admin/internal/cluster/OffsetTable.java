@@ -26,7 +26,11 @@ public record OffsetTable(Map<GroupTopic, Map<Integer, Long>> entries) {
 
     /** Where a tool's progress marker points. A marker after the end belongs to a deleted queue and is ignored. */
     public long marker(String group, String topic, int queueId, QueueRange range) {
-        long offset = get(group, topic, queueId);
+        return marker(get(group, topic, queueId), range);
+    }
+
+    /** The same for a known offset. */
+    public static long marker(long offset, QueueRange range) {
         return offset > range.max() ? range.min() : Math.max(offset, range.min());
     }
 

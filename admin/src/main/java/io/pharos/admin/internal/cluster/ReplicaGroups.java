@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated broker groups of a cluster and their controllers. Single brokers are left out. A null value is unknown or
- * does not apply.
+ * The replicated broker groups of a cluster and their controllers, including groups that only a controller still knows.
+ * Single brokers are left out. A null value is unknown or does not apply.
  */
 public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> controllers) {
     static final String CONTROLLER_ADDR = "pharosControllerAddr";
@@ -34,6 +34,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
     /**
      * A master and its slaves.
      *
+     * @param cluster empty if no replica is registered
      * @param controllers empty with fixed roles
      * @param featureLevel that the group uses
      */
@@ -60,6 +61,10 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
 
         public boolean hasMaster() {
             return replicas.stream().anyMatch(replica -> replica.role() == Topology.Role.MASTER);
+        }
+
+        public boolean hasRegisteredReplica() {
+            return !cluster.isEmpty();
         }
     }
 
@@ -140,13 +145,61 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         Set<String> addresses = new TreeSet<>();
         reports.values().forEach(group -> addresses.addAll(controllersOf(group)));
         ControllerAdmin admin = new ControllerAdmin(client);
+        if (registered.isEmpty() && !views.isEmpty()) {
+            addresses.addAll(admin.inNameServers());
+        }
         List<ControllerAdmin.Voter> voters = admin.voters(addresses);
         Map<BrokerData, Group> groups = client.map(reports.keySet(), data -> {
             List<Report> members = requireNonNull(reports.get(data));
             return describe(data, members, decided(admin, voters, controllersOf(members), data.brokerName()));
         });
         return new ReplicaGroups(
-                groups.values().stream().filter(ReplicaGroups::isReplicated).toList(), voters);
+                Stream.concat(
+                                groups.values().stream().filter(ReplicaGroups::isReplicated),
+                                unregistered(admin, voters, registered.keySet()).stream())
+                        .toList(),
+                voters);
+    }
+
+    /** The groups that a controller knows, and no name server does. */
+    private static List<Group> unregistered(
+            ControllerAdmin admin, List<ControllerAdmin.Voter> voters, Set<String> registered) {
+        List<String> controllers =
+                voters.stream().map(ControllerAdmin.Voter::address).toList();
+        try {
+            return voters.stream()
+                    .filter(voter -> voter.role() == ControllerAdmin.Role.LEADER)
+                    .flatMap(leader -> admin.allGroups(leader.address()).stream())
+                    .filter(group -> !registered.contains(group.name()))
+                    .map(group -> new Group(
+                            "",
+                            group.name(),
+                            controllers,
+                            group.masterEpoch(),
+                            decidedSet(group),
+                            null,
+                            group.replicas().stream()
+                                    .map(member -> unregistered(member, group.replicas()))
+                                    .sorted(Comparator.comparingLong(Replica::id))
+                                    .toList(),
+                            featureLevel(List.of(), group)))
+                    .toList();
+        } catch (AdminException leadershipLost) {
+            return List.of();
+        }
+    }
+
+    private static Replica unregistered(GetSyncStateData.Replica member, List<GetSyncStateData.Replica> known) {
+        return new Replica(
+                member.id(),
+                Topology.Role.SLAVE,
+                member.address(),
+                false,
+                member.inSync(),
+                null,
+                member.alive() ? "not registered with the name servers" : "not running",
+                null,
+                lastBuild(known, member.id()));
     }
 
     private static boolean isReplicated(Group group) {
@@ -235,17 +288,7 @@ public record ReplicaGroups(List<Group> groups, List<ControllerAdmin.Voter> cont
         }
         for (GetSyncStateData.Replica member : known) {
             if (replicas.stream().noneMatch(replica -> replica.id == member.id())) {
-                String problem = member.alive() ? "not registered with the name servers" : "not running";
-                replicas.add(new Replica(
-                        member.id(),
-                        Topology.Role.SLAVE,
-                        member.address(),
-                        false,
-                        member.inSync(),
-                        null,
-                        problem,
-                        null,
-                        lastBuild(known, member.id())));
+                replicas.add(unregistered(member, known));
             }
         }
         replicas.sort(Comparator.comparingLong(Replica::id));

@@ -9,7 +9,6 @@ import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -80,8 +79,7 @@ public final class Doctor {
                         .filter(broker -> broker.ref().master() != null)
                         .toList());
         findings.addAll(access.value());
-        findings.addAll(ReplicationChecks.examine(
-                ReplicaGroups.read(client, views.value().values(), Set.of())));
+        findings.addAll(ReplicationChecks.examine(client, views.value()));
         examined.plus(fences.failures())
                 .plus(contents.failures())
                 .plus(access.failures())
@@ -113,7 +111,9 @@ public final class Doctor {
             return findings;
         }
         try {
-            disk(broker.name(), broker.runtime(), broker.config()).ifPresent(findings::add);
+            KeyValues config = broker.config();
+            disk(broker.name(), broker.runtime(), config).ifPresent(findings::add);
+            findings.addAll(StorageChecks.examine(broker, config));
             stopWrite(broker, fences)
                     .ifPresent(problem -> findings.add(
                             new Finding(Check.STOP_WRITE, broker.name(), problem, undrain(broker.name()))));

@@ -4,14 +4,19 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.doctor.Finding.Check;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.route.ClusterInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds faults in replicated groups and their controllers. */
 final class ReplicationChecks {
@@ -19,6 +24,16 @@ final class ReplicationChecks {
     private static final long MAX_LAG_BYTES = 256L << 20;
 
     private ReplicationChecks() {}
+
+    static List<Finding> examine(AdminClient client, Map<String, ClusterInfo> views) {
+        ReplicaGroups cluster = ReplicaGroups.read(client, views.values(), Set.of());
+        List<Finding> findings = new ArrayList<>();
+        DeadGroup.find(client, views, cluster.groups())
+                .forEach(dead ->
+                        findings.add(new Finding(Check.GROUP_DOWN, dead.name(), dead.problem(), dead.remedy())));
+        findings.addAll(examine(cluster));
+        return findings;
+    }
 
     static List<Finding> examine(ReplicaGroups cluster) {
         List<Finding> findings = new ArrayList<>();
@@ -35,6 +50,9 @@ final class ReplicationChecks {
             }
         }
         for (ReplicaGroups.Group group : cluster.groups()) {
+            if (!group.hasRegisteredReplica()) {
+                continue;
+            }
             leader(group, cluster.controllers()).ifPresent(findings::add);
             if (group.hasMaster()) {
                 syncStateSet(group).ifPresent(findings::add);

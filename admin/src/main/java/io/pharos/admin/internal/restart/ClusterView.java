@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
+import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * The servers of a cluster at one moment.
  *
- * @param nameServers all of them, even if the caller was given fewer
+ * @param nameServers today's, even if the caller was given fewer or outdated ones
  * @param views of the name servers that responded
  * @param singles the brokers without replicas
  */
@@ -40,7 +41,7 @@ record ClusterView(
         Discovery discovery = new Discovery(client);
         Partial<Map<String, ClusterInfo>> views = discovery.views();
         List<String> nameServers =
-                allNameServers(client, discovery.brokersOf(views).value());
+                allNameServers(client, views.value(), discovery.brokersOf(views).value());
         if (!nameServers.equals(client.nameServers())) {
             views = client.gather(
                     nameServers, address -> client.read(address, new GetBrokerClusterInfo(), ClusterInfo::decode));
@@ -53,25 +54,44 @@ record ClusterView(
         return new ClusterView(nameServers, views.value(), replication, singles);
     }
 
-    /** Permits exclude each other only if all callers use the same name servers, so a broker's longer list wins. */
-    private static List<String> allNameServers(AdminClient client, List<BrokerClient> brokers) {
-        List<String> longest = client.nameServers();
+    /** Permits exclude each other only if all callers use the same name servers, so a broker's list wins. */
+    private static List<String> allNameServers(
+            AdminClient client, Map<String, ClusterInfo> views, List<BrokerClient> brokers) {
         List<String> processes = brokers.stream()
                 .flatMap(broker ->
                         Stream.concat(Stream.ofNullable(broker.ref().master()), broker.ref().slaves().stream()))
                 .toList();
         for (String address : processes) {
             try {
-                List<String> list = ControllerAdmin.addresses(
-                        process(client, address).config().values().getOrDefault("namesrvAddr", ""));
-                return list.size() > longest.size() ? list : longest;
+                return choose(
+                        client.nameServers(), views, process(client, address).config());
             } catch (AdminException failure) {
                 if (failure.kind() != AdminException.Kind.UNREACHABLE) {
                     throw failure;
                 }
             }
         }
-        return longest;
+        return client.nameServers();
+    }
+
+    /**
+     * The caller's list stays if the broker's lacks a name server that is in use. The broker then has an outdated list, or
+     * knows the name servers by addresses that may not work from this host.
+     */
+    private static List<String> choose(List<String> given, Map<String, ClusterInfo> views, KeyValues brokerConfig) {
+        List<String> configured =
+                ControllerAdmin.addresses(brokerConfig.values().getOrDefault("namesrvAddr", ""));
+        if (configured.size() > given.size()) {
+            return configured;
+        }
+        List<String> translated = configured.stream()
+                .map(address -> Addresses.find(given, address).orElse(address))
+                .toList();
+        boolean coversAllInUse = views.entrySet().stream()
+                .allMatch(view -> view.getValue().brokers().isEmpty() || translated.contains(view.getKey()));
+        return coversAllInUse && !translated.containsAll(given) && !brokerConfig.isTrue("fetchNameSrvAddrByDnsLookup")
+                ? translated
+                : given;
     }
 
     static BrokerClient process(AdminClient client, String address) {
@@ -102,13 +122,14 @@ record ClusterView(
                 .findFirst();
     }
 
-    /** Name servers, slaves, masters and brokers without replicas, in this order. */
+    /** Name servers, slaves, masters and brokers without replicas, in this order. Leaves out {@link DeadGroup}s. */
     List<Server> servers() {
         List<Server> servers = new ArrayList<>();
         nameServers.forEach(address -> servers.add(new Server(Server.Role.NAMESERVER, "", address)));
         for (Group group : replication.groups()) {
             for (Replica replica : group.replicas()) {
-                if (replica(group, replica.address()).orElseThrow().equals(replica)) {
+                if (group.hasRegisteredReplica()
+                        && replica(group, replica.address()).orElseThrow().equals(replica)) {
                     Server.Role role = replica.role() == Topology.Role.MASTER ? Server.Role.MASTER : Server.Role.SLAVE;
                     servers.add(new Server(
                             group.replicas().size() == 1 && role == Server.Role.MASTER ? Server.Role.BROKER : role,

@@ -5,6 +5,8 @@ import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.namesrv.DeleteKvConfig;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import io.pharos.protocol.route.ClusterInfo;
@@ -41,6 +43,9 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
         List<String> next = others.size() < current.size()
                 ? current
                 : Stream.concat(current.stream(), Stream.of(address)).toList();
+        if (!checksRights(address)) {
+            registerFirst(cluster, address, others, next);
+        }
         // It gets fences and entries before any route, so that it never routes writes to a fenced broker.
         copyEntries(others, address);
         setPeers(next);
@@ -60,6 +65,26 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
         });
         waiter.report("added name server " + address);
         return next;
+    }
+
+    /** A secured name server accepts a user's change only once it has a broker to ask. The probe changes nothing. */
+    private boolean checksRights(String address) {
+        return client.call(address, new DeleteKvConfig(Permits.NAMESPACE, "probe"), ResponseCode.SERVICE_NOT_AVAILABLE)
+                        .code()
+                == ResponseCode.SUCCESS;
+    }
+
+    private void registerFirst(ClusterView cluster, String address, List<String> others, List<String> next)
+            throws InterruptedException {
+        if (!fences(List.of(address)).containsAll(fences(others))) {
+            throw AdminException.rejected(
+                    address + " needs brokers to check your rights, and would then route writes to"
+                            + " fenced ones; set peers in its file, or sign with the servers' credential");
+        }
+        setOnBrokers(cluster, next);
+        waiter.until(() -> checksRights(address)
+                ? Optional.empty()
+                : Refusal.forNow("no broker has registered with " + address + " that can check your rights"));
     }
 
     /** Returns the remaining name servers. The brokers unregister from the removed one. */

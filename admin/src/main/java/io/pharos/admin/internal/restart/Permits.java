@@ -30,7 +30,7 @@ final class Permits {
             return String.join(" ", Long.toString(expiresMillis), run, holder, scope);
         }
 
-        private static @Nullable Permit decode(String key, String value) {
+        static @Nullable Permit decode(String key, String value) {
             String[] fields = value.split(" ", 4);
             return fields.length < 4 || !fields[0].matches("\\d{1,18}")
                     ? null

@@ -74,6 +74,17 @@ public record RestartStatus(long revision, State state, Instant started, List<St
         return new RestartStatus(revision + 1, next, started, steps, text.substring(0, Math.min(text.length(), 1_000)));
     }
 
+    /** Adds a step for each server that has none. */
+    RestartStatus including(List<Server> servers) {
+        List<Step> next = new ArrayList<>(steps);
+        for (Server server : servers) {
+            if (steps.stream().noneMatch(step -> Addresses.same(step.server.address(), server.address()))) {
+                next.add(new Step(server, "", false));
+            }
+        }
+        return new RestartStatus(revision, state, started, List.copyOf(next), detail);
+    }
+
     RestartStatus with(int index, Step step) {
         List<Step> next = new ArrayList<>(steps);
         next.set(index, step);

@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.drain.DrainPlan;
@@ -29,7 +30,8 @@ public final class RollingRestart {
     static final String SCOPE = "restart";
 
     private static final Duration LIFETIME = Duration.ofSeconds(30);
-    private static final String FENCE_REASON = "restart";
+    private static final Duration RECENT = Duration.ofHours(6);
+    private static final String FENCE_REASON = DeadGroup.RESTART_FENCE;
 
     private final AdminClient client;
     private final Options options;
@@ -39,7 +41,17 @@ public final class RollingRestart {
     private final Waiter waiter;
     private final String id = UUID.randomUUID().toString();
     private @Nullable Permit permit;
+    private @Nullable Unfinished unfinished;
     private RestartStatus status;
+    private int restartedCount;
+
+    /** What to do if the last restart is unfinished. */
+    public enum Resume {
+        /** Resumes it only if it is recent and has a server left to restart. */
+        IF_RECENT,
+        ALWAYS,
+        NEVER
+    }
 
     /**
      * How to restart.
@@ -47,12 +59,14 @@ public final class RollingRestart {
      * @param action restarts one server; null if the operator does that
      * @param timeout for each wait
      * @param force also restarts servers that the cluster cannot do without
-     * @param startOver does not resume an unfinished restart
      */
-    public record Options(@Nullable ServerAction action, Duration timeout, boolean force, boolean startOver) {}
+    public record Options(@Nullable ServerAction action, Duration timeout, boolean force, Resume resume) {}
 
     /** What a restart would do. It would refuse to start if there are {@code problems}. */
     public record Plan(List<Step> steps, List<String> problems, List<String> warnings) {}
+
+    /** An earlier restart that has not ended, and whether this one resumes it. */
+    public record Unfinished(RestartStatus status, boolean resumed) {}
 
     /** Reads the cluster, and changes nothing. */
     public RollingRestart(AdminClient client, Options options, Consumer<String> progress) {
@@ -67,16 +81,52 @@ public final class RollingRestart {
     }
 
     private RestartStatus load(ClusterView cluster) {
-        Optional<RestartStatus> last = RestartStatus.read(client, nameServers);
-        return last.filter(unfinished -> unfinished.state() != State.DONE && !options.startOver())
-                .orElseGet(() -> new RestartStatus(
-                        last.map(RestartStatus::revision).orElse(0L),
-                        State.RUNNING,
-                        Instant.ofEpochMilli(client.clock().wallMillis()),
-                        cluster.servers().stream()
-                                .map(server -> new Step(server, "", false))
-                                .toList(),
-                        ""));
+        RestartStatus last = RestartStatus.read(client, nameServers).orElse(null);
+        unfinished = last == null || last.state() == State.DONE ? null : new Unfinished(last, shouldResume(last));
+        if (unfinished != null && unfinished.resumed()) {
+            return unfinished.status().including(cluster.servers());
+        }
+        Instant now = Instant.ofEpochMilli(client.clock().wallMillis());
+        return new RestartStatus(last == null ? 0 : last.revision(), State.RUNNING, now, List.of(), "")
+                .including(cluster.servers());
+    }
+
+    /** In doubt, all servers restart: skipping one could leave it on the old version without anybody noticing. */
+    private boolean shouldResume(RestartStatus last) {
+        return switch (options.resume()) {
+            case ALWAYS -> true;
+            case NEVER -> false;
+            case IF_RECENT ->
+                client.clock().wallMillis() - last.started().toEpochMilli() < RECENT.toMillis()
+                        && last.steps().stream().anyMatch(step -> !step.done() && !hasRestarted(step));
+        };
+    }
+
+    private boolean hasRestarted(Step step) {
+        return !step.run().isEmpty() && Runs.restarted(step.run(), runOf(step.server()));
+    }
+
+    public Optional<Unfinished> unfinished() {
+        return Optional.ofNullable(unfinished);
+    }
+
+    /** The number of servers that this object has restarted, without those of a resumed restart. */
+    public int restartedCount() {
+        return restartedCount;
+    }
+
+    /**
+     * Lifts the fence that an abandoned restart has left on a broker that runs again. Otherwise that broker could not take
+     * the sends of the others.
+     */
+    public void liftAbandonedFence() throws InterruptedException {
+        if (unfinished != null && !unfinished.resumed() && permits.live(SCOPE).isEmpty()) {
+            for (Step step : unfinished.status().steps()) {
+                if (!step.done() && !runOf(step.server()).equals(Runs.DOWN)) {
+                    resumeWrites(step.server(), new Waiter(client.clock(), options.timeout(), progress));
+                }
+            }
+        }
     }
 
     public Plan plan() {
@@ -84,6 +134,13 @@ public final class RollingRestart {
         StopRules rules = new StopRules(client, cluster);
         List<String> problems = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
+        for (DeadGroup dead :
+                DeadGroup.find(client, cluster.views(), cluster.replication().groups())) {
+            if (status.steps().stream().noneMatch(step -> step.server().group().equals(dead.name()))) {
+                (dead.controlled() && !dead.drained() ? problems : warnings)
+                        .add(dead.name() + " would not be restarted: it " + dead.problem() + "; " + dead.remedy());
+            }
+        }
         for (Step step : status.steps().stream().filter(each -> !each.done()).toList()) {
             Server server = step.server();
             Optional<Refusal> unready = new Readiness(client, cluster).check(server);
@@ -141,7 +198,7 @@ public final class RollingRestart {
         Server server = step.server();
         report("[" + (index + 1) + "/" + status.steps().size() + "] " + server);
         Stopping stopping = new Stopping(client, nameServers, waiter, server);
-        if (step.run().isEmpty() || !Runs.restarted(step.run(), runOf(server))) {
+        if (!hasRestarted(step)) {
             // One process may hold a name server and a broker, so the other groups must be whole too.
             awaitReady(other -> !other.equals(server));
             if (server.role() == Server.Role.MASTER) {
@@ -153,9 +210,10 @@ public final class RollingRestart {
             String before = runOf(server);
             save(status.with(index, new Step(server, before, false)));
             replaceProcess(stopping, server, before);
+            restartedCount++;
         }
         awaitReady(server::equals);
-        resumeWrites(server);
+        resumeWrites(server, waiter);
         stopping.release();
         save(status.with(index, new Step(server, status.steps().get(index).run(), true)));
     }
@@ -218,8 +276,8 @@ public final class RollingRestart {
         }
     }
 
-    private void resumeWrites(Server server) throws InterruptedException {
-        waiter.until(() -> {
+    private void resumeWrites(Server server, Waiter retries) throws InterruptedException {
+        retries.until(() -> {
             for (FenceAdmin.Fence fence : fencesOn(server)) {
                 if (fence.reason().equals(FENCE_REASON)) {
                     client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));

@@ -2,6 +2,7 @@ package io.pharos.admin.internal.rpc;
 
 import io.pharos.base.internal.NearestName;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.ResponseCode;
 import java.util.Collection;
 
 /** An operation failed. The message gives the cause and may contain remote text, so escape it before display. */
@@ -63,6 +64,11 @@ public final class AdminException extends RuntimeException {
     /** Whether a server responded with this code. */
     public boolean hasCode(int code) {
         return responseCode == code;
+    }
+
+    /** Whether a broker knows the caller, but found that it lacks a right. */
+    public boolean isMissingRight() {
+        return hasCode(ResponseCode.NO_PERMISSION) && getMessage().contains("has no permission to access");
     }
 
     @Override

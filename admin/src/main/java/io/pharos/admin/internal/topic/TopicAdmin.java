@@ -85,6 +85,12 @@ public final class TopicAdmin {
         return discovery.locate(scope, "topic", topic, BrokerClient::topics);
     }
 
+    /** As {@link #locate} for reading messages, which needs no right to list topics. The settings may be incomplete. */
+    public Partial<Map<BrokerClient, TopicConfig>> locateReadable(String topic) {
+        ResourceNames.checkTopic(topic);
+        return discovery.locate(Scope.ALL, "topic", topic, broker -> discovery.readableTopics(broker, topic));
+    }
+
     public Partial<List<Placement>> describe(Scope scope, String topic) {
         Partial<Map<BrokerClient, TopicConfig>> found = locate(scope, topic);
         return client.gather(

@@ -15,7 +15,7 @@ public record TopicChange(
         @Nullable Integer permission,
         @Nullable Boolean ordered,
         Map<String, String> attributes) {
-    private static final int MAX_QUEUES = 65_535;
+    public static final int MAX_QUEUES = 65_535;
 
     public TopicChange {
         checkQueues(readQueues);

@@ -8,6 +8,8 @@ import io.pharos.admin.internal.drain.ModelCluster.Defect;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,13 +17,15 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the real drain against a seeded group with producers, retries, timers, transactions, errors and failovers. */
+@Tag(Tags.SCALED)
 class DrainModelTest {
-    private static final int SEEDS = Boolean.getBoolean("long.runs") ? 2_000 : 40;
+    private static final long[] SEEDS = Soak.seeds(40, 2_000).toArray();
     private static final int MAX_CHECKS = 300;
     private static final DrainOptions OPTIONS = new DrainOptions(false, true, Set.of(), Set.of(), Duration.ZERO);
 
@@ -56,11 +60,11 @@ class DrainModelTest {
     @Test
     void drainEndsThroughFailoversAndLeavesNoMessage() {
         int failovers = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS) {
             assertThat(verdictIsTrue(seed, Defect.NONE)).as("seed %d", seed).isTrue();
             failovers += cluster.failovers();
         }
-        assertThat(failovers).isGreaterThan(SEEDS / 4);
+        assertThat(failovers).isGreaterThan(SEEDS.length / 4);
     }
 
     @ParameterizedTest

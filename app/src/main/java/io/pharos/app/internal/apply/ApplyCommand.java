@@ -1,7 +1,5 @@
 package io.pharos.app.internal.apply;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
@@ -63,7 +61,9 @@ public final class ApplyCommand extends DestructiveCommand {
         ClusterFile wanted = read();
         Credential credential = connection().credential();
         String caller = credential == null ? null : credential.accessKey();
-        Planner planner = new Planner(admin(), BrokerState.read(admin(), new Scope(cluster, List.of())));
+        List<BrokerState> brokers = BrokerState.read(admin(), new Scope(cluster, List.of()));
+        List<String> missing = BrokerState.missing(admin(), brokers);
+        Planner planner = new Planner(admin(), brokers);
         List<Change> changes = new ArrayList<>(planner.plan(wanted, new UserPlanner(overlap, caller)));
         List<Change> deletions = planner.deletions(wanted, caller);
         if (prune) {
@@ -80,13 +80,13 @@ public final class ApplyCommand extends DestructiveCommand {
         if (!destructive.isEmpty() && !dryRun) {
             confirm("delete or shrink " + subjects(destructive));
         }
-        return finish(changes);
+        return finish(changes, missing);
     }
 
     private ClusterFile read() {
         boolean piped = file.toString().equals("-");
         try {
-            String text = piped ? new String(environment().in().readAllBytes(), UTF_8) : TextFiles.read(file);
+            String text = piped ? TextFiles.decode(environment().in().readAllBytes()) : TextFiles.read(file);
             Path directory = piped
                     ? Path.of("")
                     : Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
@@ -102,7 +102,7 @@ public final class ApplyCommand extends DestructiveCommand {
     }
 
     /** Stops at the first failure, because later steps may rely on earlier ones. */
-    private int finish(List<Change> changes) {
+    private int finish(List<Change> changes, List<String> missing) {
         int applied = 0;
         String failure = null;
         while (!dryRun && applied < changes.size() && failure == null) {
@@ -115,6 +115,10 @@ public final class ApplyCommand extends DestructiveCommand {
                         + applied + " of " + changes.size()
                         + " changes were made; fix the cause and run the command again";
             }
+        }
+        if (failure == null && !missing.isEmpty()) {
+            failure = applied + " changes were made on the running groups, but " + String.join("; ", missing)
+                    + ". Start it, and run the command again";
         }
         if (output().isJson()) {
             output().json(new TreeMap<>(Map.of(

@@ -2,6 +2,7 @@ package io.pharos.app.internal.apply;
 
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.DeadGroup;
 import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
@@ -39,6 +40,14 @@ record BrokerState(
         all.ignoring(client.nameServers()).requireComplete();
         scope.requireOneCluster(all);
         return List.copyOf(all.value().values());
+    }
+
+    /** A sentence for each group of these brokers' cluster that is down, and was not drained. */
+    static List<String> missing(AdminClient client, List<BrokerState> present) {
+        String cluster = present.isEmpty() ? null : present.get(0).broker.ref().cluster();
+        return DeadGroup.missedBy(client, new Scope(cluster, List.of())).stream()
+                .map(dead -> dead.name() + " " + dead.problem())
+                .toList();
     }
 
     private static BrokerState of(BrokerClient broker) {

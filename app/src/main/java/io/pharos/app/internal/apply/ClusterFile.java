@@ -1,6 +1,5 @@
 package io.pharos.app.internal.apply;
 
-import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.quota.Quota;
@@ -14,25 +13,21 @@ import org.jspecify.annotations.Nullable;
  * place in the file, for the faults that only the cluster's state shows.
  */
 record ClusterFile(
-        @Nullable Map<String, Topic> topics,
-        @Nullable Map<String, Group> groups,
+        @Nullable Map<String, Placed<TopicSettings>> topics,
+        @Nullable Map<String, Placed<GroupSettings>> groups,
         @Nullable Map<String, User> users,
         @Nullable Map<QuotaSubject, Limits> quotas) {
-    /** An empty list of brokers means all. */
-    record Topic(
-            YamlValue source,
-            TopicChange settings,
-            @Nullable Map<String, String> attributes,
-            List<String> brokers) {}
-
-    record Group(
-            YamlValue source,
-            @Nullable Integer maxRetries,
-            @Nullable Boolean ordered,
-            @Nullable Boolean enabled,
-            @Nullable Boolean broadcast,
-            @Nullable Map<String, String> attributes,
-            List<String> brokers) {}
+    /**
+     * A topic or a consumer group.
+     *
+     * @param brokers empty for all
+     * @param overrides the complete settings on the broker groups that differ from the others
+     */
+    record Placed<T>(YamlValue source, T settings, List<String> brokers, Map<String, T> overrides) {
+        T on(String broker) {
+            return overrides.getOrDefault(broker, settings);
+        }
+    }
 
     /** {@code info} has the resolved secret, if there is one. */
     record User(YamlValue source, UserInfo info, List<AclEntry> entries) {}

@@ -1,10 +1,9 @@
 package io.pharos.app.internal.apply;
 
-import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.admin.internal.topic.TopicChange;
+import io.pharos.app.internal.access.SecretText;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and checks a whole file, and resolves its references to secrets. */
 final class ClusterFileReader {
-    private static final int MAX_SECRET_CHARS = 1_024;
 
     private final Path directory;
     private final Map<String, String> variables;
@@ -51,7 +49,7 @@ final class ClusterFileReader {
                 optional(sections.get("quotas"), ClusterFileReader::quotas));
     }
 
-    private static <T> @Nullable T optional(@Nullable YamlValue value, Function<YamlValue, T> read) {
+    static <T> @Nullable T optional(@Nullable YamlValue value, Function<YamlValue, T> read) {
         return value == null ? null : value.checked(() -> read.apply(value));
     }
 
@@ -68,41 +66,39 @@ final class ClusterFileReader {
         return value == null ? List.of() : value.texts();
     }
 
-    private static ClusterFile.Topic topic(String name, YamlValue value) {
+    private static ClusterFile.Placed<TopicSettings> topic(String name, YamlValue value) {
         ResourceNames.checkTopic(name);
-        Map<String, YamlValue> keys =
-                value.members("queues", "readQueues", "writeQueues", "permission", "ordered", "attributes", "brokers");
-        TopicChange settings = new TopicChange(
-                optional(
-                        keys.containsKey("readQueues") ? keys.get("readQueues") : keys.get("queues"), YamlValue::count),
-                optional(
-                        keys.containsKey("writeQueues") ? keys.get("writeQueues") : keys.get("queues"),
-                        YamlValue::count),
-                optional(keys.get("permission"), permission -> Permissions.parse(permission.text())),
-                optional(keys.get("ordered"), YamlValue::flag),
-                Map.of());
-        return new ClusterFile.Topic(
-                value,
-                settings,
-                section(keys.get("attributes"), (key, text) -> text.text()),
-                texts(keys.get("brokers")));
+        return placed(value, TopicSettings.KEYS, TopicSettings::read);
     }
 
-    private static ClusterFile.Group group(String name, YamlValue value) {
+    private static ClusterFile.Placed<GroupSettings> group(String name, YamlValue value) {
         ResourceNames.checkGroup(name);
         if (ResourceNames.isSystemGroup(name)) {
             throw value.invalid(name + " is a system group; remove it from the file");
         }
-        Map<String, YamlValue> keys =
-                value.members("maxRetries", "ordered", "enabled", "broadcast", "attributes", "brokers");
-        return new ClusterFile.Group(
-                value,
-                optional(keys.get("maxRetries"), YamlValue::count),
-                optional(keys.get("ordered"), YamlValue::flag),
-                optional(keys.get("enabled"), YamlValue::flag),
-                optional(keys.get("broadcast"), YamlValue::flag),
-                section(keys.get("attributes"), (key, text) -> text.text()),
-                texts(keys.get("brokers")));
+        return placed(value, GroupSettings.KEYS, GroupSettings::read);
+    }
+
+    private static <T> ClusterFile.Placed<T> placed(
+            YamlValue value, List<String> settings, Function<Map<String, YamlValue>, T> read) {
+        Map<String, YamlValue> keys = value.members(Stream.concat(settings.stream(), Stream.of("brokers", "overrides"))
+                .toArray(String[]::new));
+        Map<String, T> overrides = section(keys.get("overrides"), (broker, own) -> {
+            Map<String, YamlValue> merged = new LinkedHashMap<>(keys);
+            Map<String, YamlValue> changes = own.members(settings.toArray(String[]::new));
+            if (changes.containsKey("queues")) {
+                merged.keySet().removeAll(List.of("readQueues", "writeQueues"));
+            }
+            merged.putAll(changes);
+            return read.apply(merged);
+        });
+        return new ClusterFile.Placed<>(
+                value, read.apply(keys), texts(keys.get("brokers")), overrides == null ? Map.of() : overrides);
+    }
+
+    /** Null if the key is missing. */
+    static @Nullable Map<String, String> attributes(Map<String, YamlValue> keys) {
+        return section(keys.get("attributes"), (key, text) -> text.text());
     }
 
     private ClusterFile.User user(String name, YamlValue value) {
@@ -112,7 +108,7 @@ final class ClusterFileReader {
         Map<String, YamlValue> keys = value.members("secret", "super", "enabled", "rights");
         Map<String, AclEntry> entries = new LinkedHashMap<>();
         for (YamlValue right : keys.containsKey("rights") ? keys.get("rights").items() : List.<YamlValue>of()) {
-            AclEntry entry = right.checked(() -> entry(right));
+            AclEntry entry = right.checked(() -> entry(right).requireEffective());
             if (entries.put(entry.policy() + " " + entry.resource(), entry) != null) {
                 throw right.invalid(name + " has two entries for " + entry.resource() + "; list all actions in one");
             }
@@ -120,7 +116,7 @@ final class ClusterFileReader {
         YamlValue secret = keys.get("secret");
         UserInfo info = new UserInfo(
                 name,
-                secret == null ? null : secret(secret),
+                secret == null ? null : secret(secret, name),
                 Boolean.TRUE.equals(optional(keys.get("super"), YamlValue::flag)),
                 optional(keys.get("enabled"), YamlValue::flag));
         return new ClusterFile.User(value, info, List.copyOf(entries.values()));
@@ -145,7 +141,7 @@ final class ClusterFileReader {
     }
 
     /** Null if an optional reference leads nowhere. No message shows a value. */
-    private @Nullable String secret(YamlValue reference) {
+    private @Nullable String secret(YamlValue reference, String user) {
         Map<String, YamlValue> keys = reference.isMap() ? reference.members("env", "file", "optional") : Map.of();
         String variable = optional(keys.get("env"), YamlValue::text);
         Path file = optional(keys.get("file"), path -> directory.resolve(path.text()));
@@ -154,9 +150,7 @@ final class ClusterFileReader {
         }
         String secret;
         try {
-            secret = file == null
-                    ? variables.get(variable)
-                    : Files.notExists(file) ? null : TextFiles.read(file).strip();
+            secret = file == null ? variables.get(variable) : Files.notExists(file) ? null : TextFiles.read(file);
         } catch (IOException failure) {
             throw reference.invalid("the secret cannot be read: " + failure);
         }
@@ -164,13 +158,7 @@ final class ClusterFileReader {
             throw reference.invalid(
                     file == null ? "the variable " + variable + " is not set" : "the file " + file + " does not exist");
         }
-        if (secret != null
-                && (secret.isBlank()
-                        || secret.length() > MAX_SECRET_CHARS
-                        || secret.lines().count() > 1)) {
-            throw reference.invalid("the secret must be one line of 1 to " + MAX_SECRET_CHARS + " characters");
-        }
-        return secret;
+        return secret == null ? null : reference.checked(() -> SecretText.parse(secret, user));
     }
 
     private static Map<QuotaSubject, ClusterFile.Limits> quotas(YamlValue section) {

@@ -22,13 +22,16 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     protected int run() {
-        Map<String, Object> file =
-                new Exporter(BrokerState.read(admin(), new Scope(cluster, List.of())), output()::notice).export();
+        List<BrokerState> brokers = BrokerState.read(admin(), new Scope(cluster, List.of()));
+        Map<String, Object> file = new Exporter(brokers, output()::notice).export();
         if (output().isJson()) {
             output().json(file);
         } else {
             Exporter.toYaml(file).lines().forEach(line -> commandLine().getOut().println(Terminal.safeJson(line)));
         }
-        return DONE;
+        List<String> missing = BrokerState.missing(admin(), brokers);
+        return missing.isEmpty()
+                ? DONE
+                : fail("the file is incomplete: " + String.join("; ", missing) + ". Start it, and export again");
     }
 }

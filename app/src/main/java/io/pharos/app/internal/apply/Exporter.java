@@ -2,15 +2,12 @@ package io.pharos.app.internal.apply;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
-import io.pharos.protocol.route.TopicConfig;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,8 +43,13 @@ final class Exporter {
 
     Map<String, Object> export() {
         Map<String, Object> file = new LinkedHashMap<>();
-        file.put("topics", placed("topic", BrokerState::topics, Exporter::topic));
-        file.put("groups", placed("group", BrokerState::groups, Exporter::group));
+        file.put("topics", placed(BrokerState::topics, TopicSettings::describe));
+        file.put("groups", placed(BrokerState::groups, GroupSettings::describe));
+        brokers.stream()
+                .flatMap(broker -> broker.groups().values().stream())
+                .flatMap(group -> GroupSettings.unknownMembers(group).stream())
+                .distinct()
+                .forEach(member -> notices.accept("the file lacks the setting " + member + " of consumer groups"));
         file.put("users", shared(BrokerState::users, Exporter::user, name -> "user " + name));
         Map<String, Object> quotas = new LinkedHashMap<>();
         Map<String, Object> users = new TreeMap<>();
@@ -75,20 +77,26 @@ final class Exporter {
         return all;
     }
 
-    /** Items that some groups may lack. A setting in which groups differ is left out, so that it stays as it is. */
+    /** Items that some groups may lack. The settings in which groups differ go into {@code overrides}. */
     private <T> Map<String, Object> placed(
-            String kind, Function<BrokerState, Map<String, T>> table, Function<T, Map<String, Object>> settings) {
+            Function<BrokerState, Map<String, T>> table, Function<T, Map<String, Object>> settings) {
         Map<String, Object> section = new LinkedHashMap<>();
         byName(table, settings).forEach((name, byBroker) -> {
             Map<String, Object> common =
                     new LinkedHashMap<>(byBroker.values().iterator().next());
             byBroker.values().forEach(other -> common.entrySet().retainAll(other.entrySet()));
-            if (byBroker.values().stream().anyMatch(own -> own.size() > common.size())) {
-                notices.accept(kind + " " + name + " has different settings on " + byBroker.keySet()
-                        + "; the file leaves those out");
+            // One of the two alone would be checked against the default of the other.
+            if (common.containsKey("readQueues") != common.containsKey("writeQueues")) {
+                common.keySet().removeAll(List.of("readQueues", "writeQueues"));
             }
+            Map<String, Map<String, Object>> overrides = new LinkedHashMap<>(byBroker);
+            overrides.values().forEach(own -> own.keySet().removeAll(common.keySet()));
+            overrides.values().removeIf(Map::isEmpty);
             if (byBroker.size() < brokers.size()) {
                 common.put("brokers", new ArrayList<>(byBroker.keySet()));
+            }
+            if (!overrides.isEmpty()) {
+                common.put("overrides", overrides);
             }
             section.put(name, common);
         });
@@ -112,32 +120,6 @@ final class Exporter {
             section.put(name, first.getValue());
         });
         return section;
-    }
-
-    static Map<String, Object> topic(TopicConfig topic) {
-        Map<String, Object> settings = new LinkedHashMap<>();
-        if (topic.readQueues() == topic.writeQueues() && topic.readQueues() > 0) {
-            settings.put("queues", topic.readQueues());
-        } else if (topic.writeQueues() > 0 && topic.writeQueues() < topic.readQueues()) {
-            settings.put("readQueues", topic.readQueues());
-            settings.put("writeQueues", topic.writeQueues());
-        }
-        settings.put("permission", Permissions.format(topic.permission()));
-        settings.put("ordered", topic.order());
-        settings.put("attributes", new TreeMap<>(topic.attributes()));
-        return settings;
-    }
-
-    static Map<String, Object> group(GroupConfig group) {
-        Map<String, Object> settings = new LinkedHashMap<>();
-        if (group.retryMaxTimes() >= 0) {
-            settings.put("maxRetries", group.retryMaxTimes());
-        }
-        settings.put("ordered", group.consumeMessageOrderly());
-        settings.put("enabled", group.consumeEnable());
-        settings.put("broadcast", group.consumeBroadcastEnable());
-        settings.put("attributes", new TreeMap<>(group.attributes()));
-        return settings;
     }
 
     private static Map<String, Object> user(UserDetails user) {

@@ -43,9 +43,7 @@ final class Planner {
     /** In an order in which clients never find a topic before its group, user and quota. */
     List<Change> plan(ClusterFile file, UserPlanner users) {
         if (file.groups() != null) {
-            file.groups()
-                    .forEach((name, group) ->
-                            select(group.source(), group.brokers()).forEach(broker -> planGroup(broker, name, group)));
+            file.groups().forEach((name, group) -> select(group).forEach(broker -> planGroup(broker, name, group)));
         }
         if (file.users() != null) {
             changes.addAll(users.plan(brokers, file.users().values()));
@@ -54,9 +52,7 @@ final class Planner {
             file.quotas().values().forEach(limits -> brokers.forEach(broker -> planQuota(broker, limits)));
         }
         if (file.topics() != null) {
-            file.topics()
-                    .forEach((name, topic) ->
-                            select(topic.source(), topic.brokers()).forEach(broker -> planTopic(broker, name, topic)));
+            file.topics().forEach((name, topic) -> select(topic).forEach(broker -> planTopic(broker, name, topic)));
         }
         return List.copyOf(changes);
     }
@@ -117,12 +113,15 @@ final class Planner {
                 .requireComplete();
     }
 
-    private List<BrokerState> select(YamlValue source, List<String> names) {
+    private List<BrokerState> select(ClusterFile.Placed<?> item) {
+        List<String> names = item.brokers();
         List<String> known = brokers.stream().map(BrokerState::name).toList();
-        for (String name : names) {
+        for (String name : Stream.concat(names.stream(), item.overrides().keySet().stream())
+                .toList()) {
             if (!known.contains(name)) {
-                throw source.invalid(AdminException.notFound("broker", name, known, "see 'pharos cluster'")
-                        .getMessage());
+                throw item.source()
+                        .invalid(AdminException.notFound("broker", name, known, "see 'pharos cluster'")
+                                .getMessage());
             }
         }
         return brokers.stream()
@@ -132,6 +131,7 @@ final class Planner {
 
     private void add(
             String subject,
+            String remark,
             BrokerState broker,
             Map<String, Object> before,
             Map<String, Object> after,
@@ -143,28 +143,32 @@ final class Planner {
                     before.isEmpty() ? Change.Kind.CREATE : Change.Kind.UPDATE,
                     subject,
                     broker.name(),
-                    detail,
+                    detail + remark,
                     destructive,
                     apply));
         }
     }
 
-    private void planTopic(BrokerState broker, String name, ClusterFile.Topic wanted) {
+    private void planTopic(BrokerState broker, String name, ClusterFile.Placed<TopicSettings> wanted) {
         if (!ResourceNames.isUserTopic(name, broker.broker().ref())) {
             throw wanted.source().invalid(name + " is a system, retry or dead-letter topic; remove it from the file");
         }
         TopicConfig existing = broker.topics().get(name);
         TopicConfig before = existing == null ? TopicAdmin.defaults(name) : existing;
-        Map<String, String> edits = edits(before.attributes(), wanted.attributes());
+        TopicSettings settings = wanted.on(broker.name());
+        Map<String, String> edits = edits(before.attributes(), settings.attributes());
         TopicConfig request =
-                wanted.source().checked(() -> wanted.settings().applyTo(before).withAttributes(edits));
+                wanted.source().checked(() -> settings.applyTo(before).withAttributes(edits));
         TopicConfig after = request.withAttributes(
                 wanted.source().checked(() -> TopicAttributes.apply(request, before.attributes())));
         add(
                 "topic " + name,
+                after.writeQueues() > after.readQueues()
+                        ? " (warning: with more write queues than read queues, some messages are never consumed)"
+                        : "",
                 broker,
-                existing == null ? Map.of() : Exporter.topic(existing),
-                Exporter.topic(after),
+                existing == null ? Map.of() : TopicSettings.describe(existing),
+                TopicSettings.describe(after),
                 existing != null && hidesMessages(broker, existing, after),
                 () -> broker.broker().call(new CreateTopic(request, ResourceNames.TEMPLATE_TOPIC, null)));
     }
@@ -187,30 +191,20 @@ final class Planner {
                                 .isPresent());
     }
 
-    private void planGroup(BrokerState broker, String name, ClusterFile.Group wanted) {
+    private void planGroup(BrokerState broker, String name, ClusterFile.Placed<GroupSettings> wanted) {
         GroupConfig existing = broker.groups().get(name);
         GroupConfig before = existing == null ? GroupConfig.of(name) : existing;
-        GroupConfig request = new GroupConfig(
-                name,
-                Objects.requireNonNullElse(wanted.enabled(), before.consumeEnable()),
-                before.consumeFromMinEnable(),
-                Objects.requireNonNullElse(wanted.broadcast(), before.consumeBroadcastEnable()),
-                Objects.requireNonNullElse(wanted.ordered(), before.consumeMessageOrderly()),
-                before.retryQueueNums(),
-                Objects.requireNonNullElse(wanted.maxRetries(), before.retryMaxTimes()),
-                before.brokerId(),
-                before.whichBrokerWhenConsumeSlowly(),
-                before.notifyConsumerIdsChangedEnable(),
-                before.groupSysFlag(),
-                before.consumeTimeoutMinute(),
-                edits(before.attributes(), wanted.attributes()),
-                before.others());
+        GroupSettings settings = wanted.on(broker.name());
+        GroupConfig request = wanted.source()
+                .checked(() ->
+                        settings.applyTo(before).withAttributes(edits(before.attributes(), settings.attributes())));
         GroupConfig after = wanted.source().checked(() -> request.following(before));
         add(
                 "group " + name,
+                "",
                 broker,
-                existing == null ? Map.of() : Exporter.group(existing),
-                Exporter.group(after),
+                existing == null ? Map.of() : GroupSettings.describe(existing),
+                GroupSettings.describe(after),
                 false,
                 () -> broker.broker().call(new CreateGroup(request)));
     }
@@ -223,7 +217,7 @@ final class Planner {
         Quota after = wanted.quota();
         Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));
         Set<Limit> removed = before.without(after.limits().keySet()).limits().keySet();
-        add("quota of " + after.subject(), broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
+        add("quota of " + after.subject(), "", broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
             broker.broker().call(new SetQuota(after));
             if (!removed.isEmpty()) {
                 broker.broker().call(new DeleteQuota(after.subject(), removed));

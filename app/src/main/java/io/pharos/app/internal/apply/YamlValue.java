@@ -4,6 +4,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.internal.NearestName;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.server.internal.YamlText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,10 @@ record YamlValue(String file, Node node, int line) {
                     .setMaxAliasesForCollections(100_000)
                     .build();
             return new Compose(settings)
-                    .composeString(text)
+                    .composeString(YamlText.clean(text))
                     .map(root -> new YamlValue(file, root, lineOf(root.getStartMark())));
+        } catch (IllegalArgumentException control) {
+            throw AdminException.rejected(file + ", " + control.getMessage());
         } catch (MarkedYamlEngineException syntax) {
             String problem = String.valueOf(syntax.getProblem());
             String hint = problem.contains("TAB")
@@ -80,7 +83,7 @@ record YamlValue(String file, Node node, int line) {
         return node instanceof MappingNode;
     }
 
-    /** The members in their order, each with the line of its key. {@code <<} merges another mapping. */
+    /** The members in their order, each with the line of its key. {@code <<} merges a mapping, or a list of them in which the first wins. */
     Map<String, YamlValue> members() {
         Map<String, YamlValue> members = new LinkedHashMap<>();
         if (isEmpty()) {
@@ -89,18 +92,21 @@ record YamlValue(String file, Node node, int line) {
         if (!(node instanceof MappingNode mapping) || mapping.isRecursive()) {
             throw invalid("keys are expected here, each with a colon and a space");
         }
-        Map<String, YamlValue> merged = new LinkedHashMap<>();
+
         for (NodeTuple member : mapping.getValue()) {
             int keyLine = lineOf(member.getKeyNode().getStartMark());
             String key = new YamlValue(file, member.getKeyNode(), keyLine).text();
             YamlValue value = new YamlValue(file, member.getValueNode(), keyLine);
-            if (key.equals("<<")) {
-                merged.putAll(value.members());
-            } else if (members.put(key, value) != null) {
+            if (members.put(key, value) != null) {
                 throw value.invalid("[" + Quoted.bounded(key) + "] appears twice");
             }
         }
-        merged.forEach(members::putIfAbsent);
+        YamlValue merged = members.remove("<<");
+        if (merged != null) {
+            for (YamlValue source : merged.node instanceof SequenceNode ? merged.items() : List.of(merged)) {
+                source.members().forEach(members::putIfAbsent);
+            }
+        }
         return members;
     }
 

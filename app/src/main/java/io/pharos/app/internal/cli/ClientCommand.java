@@ -1,12 +1,18 @@
 package io.pharos.app.internal.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.pharos.admin.internal.cluster.DeadGroup;
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -101,6 +107,22 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     protected final CommandLine commandLine() {
         return requireNonNull(spec).commandLine();
+    }
+
+    /** Names the broker groups that a command cannot reach, because no name server lists them any more. */
+    protected final void warnOfDeadGroups(Scope scope) {
+        DeadGroup.missedBy(admin(), scope)
+                .forEach(dead ->
+                        output().notice("warning: this command misses " + dead.name() + ", which " + dead.problem()));
+    }
+
+    /** Asks a question on the terminal. Anything but a yes is a no. */
+    protected final boolean agrees(String question) throws IOException {
+        PrintWriter prompt = commandLine().getErr();
+        prompt.print(Terminal.safe(question) + " [y/N] ");
+        prompt.flush();
+        String reply = new BufferedReader(new InputStreamReader(environment().in(), UTF_8)).readLine();
+        return reply != null && reply.strip().matches("(?i)y|yes");
     }
 
     /** The exception to throw for invalid usage. */

@@ -1,12 +1,7 @@
 package io.pharos.app.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pharos.admin.internal.rpc.AdminException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintWriter;
 import picocli.CommandLine.Option;
 
 /** A command that needs confirmation on a terminal, or {@code --yes}. */
@@ -25,11 +20,7 @@ public abstract class DestructiveCommand extends ClientCommand {
         if (!environment().inputIsTerminal()) {
             throw usage("confirmation required: add --yes to " + action);
         }
-        PrintWriter prompt = commandLine().getErr();
-        prompt.print("Really " + Terminal.safe(action) + "? [y/N] ");
-        prompt.flush();
-        String reply = new BufferedReader(new InputStreamReader(environment().in(), UTF_8)).readLine();
-        if (reply == null || !reply.strip().matches("(?i)y|yes")) {
+        if (!agrees("Really " + action + "?")) {
             throw AdminException.rejected("cancelled; nothing was changed");
         }
     }

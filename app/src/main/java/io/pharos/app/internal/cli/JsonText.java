@@ -13,10 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes results as JSON with Jackson's streaming API, which starts much faster than data binding. */
-final class JsonText {
+public final class JsonText {
     private JsonText() {}
 
-    static String of(Object value) {
+    public static String of(Object value) {
         return Terminal.safeJson(new String(Json.write(json -> write(json, value)), UTF_8));
     }
 

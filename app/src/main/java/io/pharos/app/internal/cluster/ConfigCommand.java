@@ -83,6 +83,9 @@ public final class ConfigCommand extends CommandGroup {
             Scope scope = servers.scope.get();
             Partial<List<KeyValues>> current =
                     nameServers ? configs.ofNameServers(changes.keySet()) : configs.ofBrokers(scope, changes.keySet());
+            if (!nameServers) {
+                warnOfDeadGroups(scope);
+            }
             confirm("set " + changes + " on "
                     + current.value().stream().map(KeyValues::server).toList());
             return output().outcomes(

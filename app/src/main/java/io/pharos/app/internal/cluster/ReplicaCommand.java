@@ -3,8 +3,12 @@ package io.pharos.app.internal.cluster;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.restart.ReplicaCommands;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code pharos replica}. */
@@ -20,25 +24,41 @@ import picocli.CommandLine.Parameters;
 public final class ReplicaCommand extends CommandGroup {
     @Command(
             name = "remove",
-            description = "Makes the controller forget a replica that is gone for good.",
+            description = "Makes the controller forget a replica, or a whole group, that is gone for good.",
             footer = "The replica must be down and outside the sync state set. No stored data is deleted.")
     static final class Remove extends ControllerCommand {
-        @Parameters(index = "1", paramLabel = "ID", description = "The replica, as 'pharos cluster' lists it.")
-        private long replica;
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "ID",
+                description = "The replica, as 'pharos cluster' lists it.")
+        private @Nullable Long replica;
+
+        @Option(names = "--all", description = "Forgets the whole group, whose replicas must all be down. Asks first.")
+        private boolean all;
 
         @Override
-        protected int run() {
+        protected int run() throws IOException {
+            if (all == (replica != null)) {
+                throw usage("give either the replica's ID or --all");
+            }
             ControllerAdmin admin = new ControllerAdmin(admin());
-            admin.remove(controllerAddresses(admin), broker, replica);
+            List<String> addresses = controllerAddresses(admin);
+            if (replica == null) {
+                confirm("forget " + broker + ", and which of its replicas have all its messages");
+                admin.removeGroup(addresses, broker);
+            } else {
+                admin.remove(addresses, broker, replica);
+            }
             if (output().isJson()) {
                 output().json(Map.of("removed", new Removed(broker, replica)));
             } else {
-                output().line("Removed replica " + replica + " of " + broker + ".");
+                output().line("Removed " + (all ? "all replicas" : "replica " + replica) + " of " + broker + ".");
             }
             return DONE;
         }
     }
 
-    /** The JSON output. */
-    public record Removed(String broker, long replica) {}
+    /** The JSON output. {@code replica} is null for a whole group. */
+    public record Removed(String broker, @Nullable Long replica) {}
 }

@@ -1,8 +1,10 @@
 package io.pharos.app.internal.group;
 
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.QueueAges;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.DestructiveCommand;
@@ -46,6 +48,7 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         protected int run() {
+            warnOfDeadGroups(scope.get());
             return output().report("groups", new GroupAdmin(admin()).list(scope.get(), all), groups -> {
                 Table table = new Table("GROUP", "MEMBERS", "LAG", "FINDINGS", "TOPICS");
                 groups.forEach(group ->
@@ -65,6 +68,7 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         protected int run() {
+            warnOfDeadGroups(scope.get());
             return output().report("group", QueueAges.describe(admin(), scope.get(), name), this::print);
         }
 
@@ -123,6 +127,7 @@ public final class GroupCommand extends CommandGroup {
     static final class Create extends Change {
         @Override
         protected int run() {
+            warnOfDeadGroups(scope.get());
             return output().outcomes(new GroupAdmin(admin()).create(scope.get(), name, maxRetries, attributes));
         }
     }
@@ -136,6 +141,7 @@ public final class GroupCommand extends CommandGroup {
             if (maxRetries == null && attributes.isEmpty()) {
                 throw usage("give --max-retries or --attribute");
             }
+            warnOfDeadGroups(scope.get());
             return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, maxRetries, attributes));
         }
     }
@@ -151,14 +157,25 @@ public final class GroupCommand extends CommandGroup {
                 description = "Required if there are several clusters.")
         private @Nullable String cluster;
 
+        @Option(
+                names = "--keep-rights",
+                description = "Keeps users' rights on the group, for a new group of that name.")
+        private boolean keepRights;
+
         @Override
         protected int run() throws IOException {
             GroupAdmin groups = new GroupAdmin(admin());
             Long lag =
                     groups.describe(new Scope(cluster, List.of()), name).value().lag();
+            warnOfDeadGroups(new Scope(cluster, List.of()));
             confirm("delete group " + name + " (lag " + Objects.toString(lag, "unknown")
-                    + ") with its offsets, retries and dead letters");
-            return output().outcomes(groups.delete(cluster, name));
+                    + ") with its offsets, retries and dead letters" + (keepRights ? "" : ", and users' rights on it"));
+            List<Outcome> deleted = groups.delete(cluster, name);
+            return output().outcomes(
+                            keepRights
+                                    ? deleted
+                                    : NameCleanup.ofGroup(admin(), cluster, name)
+                                            .after(deleted));
         }
     }
 }

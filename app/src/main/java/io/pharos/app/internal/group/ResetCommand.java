@@ -46,6 +46,7 @@ final class ResetCommand extends DestructiveCommand {
     @Override
     protected int run() throws IOException {
         OffsetReset reset = new OffsetReset(admin(), scope.get(), group, topic, time());
+        warnOfDeadGroups(scope.get());
         List<OffsetReset.Move> moves = reset.preview();
         if (dryRun) {
             return output().report("preview", new Partial<>(moves, List.of()), this::print);

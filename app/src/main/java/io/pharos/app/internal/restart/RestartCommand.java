@@ -2,9 +2,11 @@ package io.pharos.app.internal.restart;
 
 import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.restart.RollingRestart;
+import io.pharos.admin.internal.restart.RollingRestart.Resume;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Table;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +40,21 @@ public final class RestartCommand extends ClientCommand {
             description = "Begins with the first server, even if the last restart is unfinished.")
     private boolean startOver;
 
+    @Option(
+            names = "--resume",
+            description = "Resumes the last restart, even if it is over 6 hours old or has no server left to restart.")
+    private boolean resume;
+
     @Override
-    protected int run() throws InterruptedException {
+    protected int run() throws IOException, InterruptedException {
+        if (resume && startOver) {
+            throw usage("give either --resume or --start-over");
+        }
+        RollingRestart restart = chooseRestart();
         long start = admin().clock().monotonicNanos();
-        RollingRestart restart = new RollingRestart(
-                admin(),
-                new RollingRestart.Options(ShellAction.of(command, environment()), wait, force, startOver),
-                output()::line);
+        if (!dryRun) {
+            restart.liftAbandonedFence();
+        }
         RollingRestart.Plan plan = restart.plan();
         Table table = new Table("ROLE", "GROUP", "ADDRESS", "RESTARTED");
         plan.steps()
@@ -61,7 +71,7 @@ public final class RestartCommand extends ClientCommand {
             if (output().isJson()) {
                 output().json(Map.of("plan", plan));
             }
-            return refused ? fail("nothing was restarted; fix this, or accept failed sends with --force") : DONE;
+            return refused ? fail("nothing was restarted; fix this, or accept it with --force") : DONE;
         }
         RestartStatus status;
         try {
@@ -72,8 +82,45 @@ public final class RestartCommand extends ClientCommand {
         if (output().isJson()) {
             output().json(Map.of("restart", status));
         }
-        output().line("Restarted " + status.steps().size() + " servers in "
-                + Duration.ofNanos(admin().clock().monotonicNanos() - start).toSeconds() + " s.");
+        int skipped = status.steps().size() - restart.restartedCount();
+        output().line("Restarted " + restart.restartedCount() + " servers in "
+                + Duration.ofNanos(admin().clock().monotonicNanos() - start).toSeconds() + " s."
+                + (skipped == 0
+                        ? ""
+                        : " The other " + skipped + " were restarted earlier, after " + status.started() + "."));
         return DONE;
+    }
+
+    /** Names an unfinished restart. On a terminal, the operator decides whether to resume it. */
+    private RollingRestart chooseRestart() throws IOException {
+        RollingRestart restart = create(resume ? Resume.ALWAYS : startOver ? Resume.NEVER : Resume.IF_RECENT);
+        RollingRestart.Unfinished last = restart.unfinished().orElse(null);
+        if (last == null) {
+            return restart;
+        }
+        RestartStatus status = last.status();
+        output().notice("the restart of " + status.started() + " is unfinished, with " + status.stepsDone() + " of "
+                + status.steps().size() + " servers done: " + status.detail());
+        if (resume || startOver) {
+            return restart;
+        }
+        if (environment().inputIsTerminal() && !dryRun) {
+            return create(
+                    agrees("Resume it, and skip the servers that are done? Otherwise all restart.")
+                            ? Resume.ALWAYS
+                            : Resume.NEVER);
+        }
+        output().notice(
+                        last.resumed()
+                                ? "resuming it; if you have installed anything since then, run the command with --start-over"
+                                : "starting over, because it is old or has no server left to restart; --resume only finishes it");
+        return restart;
+    }
+
+    private RollingRestart create(Resume mode) {
+        return new RollingRestart(
+                admin(),
+                new RollingRestart.Options(ShellAction.of(command, environment()), wait, force, mode),
+                output()::line);
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.app.internal.storage;
 
 import io.pharos.admin.internal.storage.StorageAdmin;
+import io.pharos.admin.internal.storage.StorageProblem;
 import io.pharos.app.internal.cli.Output;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.app.internal.cli.Times;
@@ -77,10 +78,7 @@ public final class StorageText {
 
     private static List<String> notices(StorageStatus storage) {
         List<String> notices = new ArrayList<>();
-        StorageStatus.Tier tier = storage.tier();
-        if (tier != null && !tier.problem().isEmpty()) {
-            notices.add(tier.problem());
-        }
+        StorageProblem.of(storage).forEach(found -> notices.add(found.problem() + "; " + found.remedy()));
         storage.topics().stream()
                 .filter(topic -> topic.inherited() && topic.retentionHours() == storage.retentionHours())
                 .forEach(

@@ -1,8 +1,10 @@
 package io.pharos.app.internal.topic;
 
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
@@ -46,6 +48,7 @@ public final class TopicCommand extends CommandGroup {
 
         @Override
         protected int run() {
+            warnOfDeadGroups(scope.get());
             return output().outcomes(new TopicAdmin(admin()).create(scope.get(), topic, settings.get()));
         }
     }
@@ -148,6 +151,7 @@ public final class TopicCommand extends CommandGroup {
             if (!risks.isEmpty()) {
                 confirm(String.join(", and ", risks));
             }
+            warnOfDeadGroups(scope.get());
             return output().outcomes(topics.update(scope.get(), topic, change));
         }
     }
@@ -163,13 +167,25 @@ public final class TopicCommand extends CommandGroup {
                 description = "Required if several clusters have the topic.")
         private @Nullable String cluster;
 
+        @Option(
+                names = "--keep-rights",
+                description = "Keeps users' rights on the topic and its quota, for a new topic of that name.")
+        private boolean keepRights;
+
         @Override
         protected int run() throws IOException {
             TopicAdmin topics = new TopicAdmin(admin());
             Set<BrokerClient> brokers =
                     topics.locate(new Scope(cluster, List.of()), topic).value().keySet();
-            confirm("delete topic " + topic + " and its messages on " + brokers);
-            return output().outcomes(topics.delete(cluster, topic));
+            warnOfDeadGroups(new Scope(cluster, List.of()));
+            confirm("delete topic " + topic + " and its messages on " + brokers
+                    + (keepRights ? "" : ", with its quota and users' rights on it"));
+            List<Outcome> deleted = topics.delete(cluster, topic);
+            String owner = brokers.iterator().next().ref().cluster();
+            return output().outcomes(
+                            keepRights
+                                    ? deleted
+                                    : NameCleanup.ofTopic(admin(), owner, topic).after(deleted));
         }
     }
 }

@@ -1,12 +1,14 @@
 package io.pharos.console.internal.api;
 
 import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.QueueAges;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
@@ -37,10 +39,13 @@ final class GroupApi {
                 HandlerType.POST,
                 "/api/groups/{group}/reset",
                 input -> plan(input).apply());
-        routes.change(
-                HandlerType.DELETE,
-                "/api/groups/{group}",
-                input -> new GroupAdmin(writer).delete(input.allow("cluster").text("cluster"), input.path("group")));
+        routes.change(HandlerType.DELETE, "/api/groups/{group}", this::delete);
+    }
+
+    private List<Outcome> delete(Input input) {
+        String cluster = input.allow("cluster").text("cluster");
+        String group = input.path("group");
+        return NameCleanup.ofGroup(writer, cluster, group).after(new GroupAdmin(writer).delete(cluster, group));
     }
 
     private Object list(Input input) {

@@ -1,6 +1,7 @@
 package io.pharos.console.internal.api;
 
 import io.javalin.http.HandlerType;
+import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
@@ -25,11 +26,13 @@ final class TopicApi {
     private static final int MAX_QUEUES = 65_535;
 
     private final AdminClient reader;
+    private final AdminClient writer;
     private final TopicAdmin topics;
     private final Snapshots snapshots;
 
     TopicApi(AdminClient reader, AdminClient writer, Snapshots snapshots) {
         this.reader = reader;
+        this.writer = writer;
         this.topics = new TopicAdmin(writer);
         this.snapshots = snapshots;
     }
@@ -44,10 +47,21 @@ final class TopicApi {
                 input -> Routes.report("nameServers", RouteExplainer.explain(reader, input.path("topic"))));
         routes.change(HandlerType.POST, "/api/topics", this::create);
         routes.change(HandlerType.PATCH, "/api/topics/{topic}", this::update);
-        routes.change(
-                HandlerType.DELETE,
-                "/api/topics/{topic}",
-                input -> topics.delete(input.allow("cluster").text("cluster"), input.path("topic")));
+        routes.change(HandlerType.DELETE, "/api/topics/{topic}", this::delete);
+    }
+
+    private List<Outcome> delete(Input input) {
+        String cluster = input.allow("cluster").text("cluster");
+        String topic = input.path("topic");
+        // Another cluster under the same name servers has rights of its own.
+        String owner = topics.locate(new Scope(cluster, List.of()), topic)
+                .value()
+                .keySet()
+                .iterator()
+                .next()
+                .ref()
+                .cluster();
+        return NameCleanup.ofTopic(writer, owner, topic).after(topics.delete(cluster, topic));
     }
 
     private Object list(Input input) {

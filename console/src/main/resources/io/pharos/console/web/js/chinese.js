@@ -384,9 +384,10 @@ export const chinese = {
     "The last drain did not finish": "上一次排空未完成",
     "The oldest message": "最早的消息",
     "They are never early, but may be late.": "消息不会提前投递，但可能推迟。",
-    "This deletes the group with its offsets, retries and dead letters.":
-        "这将删除该消费者组及其位点、重试消息和死信。",
-    "This deletes the topic and all its messages from every broker.": "这将从所有 Broker 删除该主题及其全部消息。",
+    "This deletes the group with its offsets, retries, dead letters and rights.":
+        "这将删除该消费者组及其位点、重试消息、死信和授权。",
+    "This deletes the topic with all its messages, its quota and its rights.":
+        "这将删除该主题及其全部消息、配额和授权。",
     "This drain is refused unless you force it": "除非强制执行，否则无法排空",
     Throughput: "吞吐量",
     Time: "时间",

@@ -20,6 +20,7 @@ const checkNames = () => ({
     name_servers_disagree: t("Name servers disagree"),
     stop_write: t("Writes stopped"),
     disk: t("Disk"),
+    storage: t("Storage"),
     duplicate_client_id: t("Duplicate client ID"),
     mixed_subscriptions: t("Mixed subscriptions"),
     stuck_queue: t("Stuck queue"),

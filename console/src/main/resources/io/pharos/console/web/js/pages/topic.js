@@ -85,7 +85,7 @@ export function Topic({ name, tab }) {
     const actions = placements && [
         deleteAction({
             name,
-            warning: t("This deletes the topic and all its messages from every broker."),
+            warning: t("This deletes the topic with all its messages, its quota and its rights."),
             path: base,
             list: "/topics",
         }),

@@ -1,0 +1,31 @@
+package io.pharos.admin.internal.doctor;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.storage.StorageAdmin;
+import io.pharos.admin.internal.storage.StorageProblem;
+import io.pharos.protocol.internal.storage.StorageStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Checks the second tier and the retention's clock of a master. */
+final class StorageChecks {
+    private static final String WINDOW_KEY = "tieredWindowSeconds";
+
+    private StorageChecks() {}
+
+    static List<Finding> examine(BrokerClient broker, KeyValues config) {
+        // Apache RocketMQ has neither the key nor the request.
+        StorageStatus status =
+                config.has(WINDOW_KEY) ? StorageAdmin.read(broker, null, 0).orElse(null) : null;
+        if (status == null) {
+            return List.of();
+        }
+        return Stream.concat(
+                        StorageProblem.of(status).stream(),
+                        StorageProblem.ofUploadLag(status, Duration.ofSeconds(config.number(WINDOW_KEY))).stream())
+                .map(found -> new Finding(Finding.Check.STORAGE, broker.name(), found.problem(), found.remedy()))
+                .toList();
+    }
+}

@@ -1,0 +1,137 @@
+package io.pharos.app.internal.apply;
+
+import static io.pharos.app.internal.apply.ClusterFileReader.optional;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pharos.app.internal.cli.JsonText;
+import io.pharos.app.internal.cli.Terminal;
+import io.pharos.protocol.broker.GroupConfig;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
+
+/**
+ * A consumer group's settings in a file.
+ *
+ * @param members those that the file sets, under their names in the JSON form of {@link GroupConfig}
+ * @param attributes null if they stay as they are
+ */
+record GroupSettings(Map<String, Object> members, @Nullable Map<String, String> attributes) {
+    /** A key of the file. A rare one is exported only if it differs from its default. */
+    private record Key(String name, String member, Function<YamlValue, Object> read, boolean isRare) {
+        static Key rare(String member, Function<YamlValue, Object> read) {
+            return new Key(member, member, read, true);
+        }
+    }
+
+    private static final List<Key> TABLE = List.of(
+            new Key("maxRetries", "retryMaxTimes", GroupSettings::integer, false),
+            new Key("ordered", "consumeMessageOrderly", YamlValue::flag, false),
+            new Key("enabled", "consumeEnable", YamlValue::flag, false),
+            new Key("broadcast", "consumeBroadcastEnable", YamlValue::flag, false),
+            Key.rare("groupRetryPolicy", GroupSettings::retryPolicy),
+            Key.rare("retryQueueNums", GroupSettings::integer),
+            Key.rare("consumeTimeoutMinute", GroupSettings::integer),
+            Key.rare("consumeFromMinEnable", YamlValue::flag),
+            Key.rare("notifyConsumerIdsChangedEnable", YamlValue::flag),
+            Key.rare("brokerId", GroupSettings::integer),
+            Key.rare("whichBrokerWhenConsumeSlowly", GroupSettings::integer),
+            Key.rare("groupSysFlag", GroupSettings::integer),
+            Key.rare(
+                    "subscriptionDataSet",
+                    value -> value.items().stream().map(GroupSettings::tree).toList()));
+
+    static final List<String> KEYS = Stream.concat(TABLE.stream().map(Key::name), Stream.of("attributes"))
+            .toList();
+
+    private static final Map<String, Object> DEFAULTS = Map.copyOf(membersOf(GroupConfig.of("defaults")));
+
+    static GroupSettings read(Map<String, YamlValue> keys) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        for (Key key : TABLE) {
+            Object value = optional(keys.get(key.name), key.read);
+            if (value != null) {
+                members.put(key.member, value);
+            }
+        }
+        return new GroupSettings(members, ClusterFileReader.attributes(keys));
+    }
+
+    private static int integer(YamlValue value) {
+        return value.text().matches("-[0-9]{1,9}") ? Integer.parseInt(value.text()) : value.count();
+    }
+
+    private static Object retryPolicy(YamlValue value) {
+        Map<String, YamlValue> keys = value.members("type", "exponentialRetryPolicy", "customizedRetryPolicy");
+        YamlValue type = keys.get("type");
+        if (type != null && !type.text().matches("EXPONENTIAL|CUSTOMIZED")) {
+            throw type.invalid("the type must be EXPONENTIAL or CUSTOMIZED");
+        }
+        YamlValue exponential = keys.get("exponentialRetryPolicy");
+        if (exponential != null) {
+            exponential.members("initial", "max", "multiplier").values().forEach(GroupSettings::requireMillis);
+        }
+        YamlValue customized = keys.get("customizedRetryPolicy");
+        if (customized != null) {
+            customized.members("next").values().forEach(next -> next.items().forEach(GroupSettings::requireMillis));
+        }
+        return tree(value);
+    }
+
+    private static void requireMillis(YamlValue value) {
+        if (!value.text().matches("[0-9]{1,18}")) {
+            throw value.invalid("a whole number is expected; times are in milliseconds");
+        }
+    }
+
+    private static Object tree(YamlValue value) {
+        Object tree = new StandardConstructor(LoadSettings.builder().build())
+                .constructSingleDocument(Optional.of(value.node()));
+        return Objects.requireNonNullElse(tree, Map.of());
+    }
+
+    /** JSON is YAML, so both sources give equal maps, lists and numbers. */
+    private static Map<String, Object> membersOf(GroupConfig group) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        String json = Terminal.safeJson(new String(group.encode(), UTF_8));
+        ((Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(json))
+                .forEach((name, value) -> members.put(String.valueOf(name), value));
+        return members;
+    }
+
+    /** Leaves the attributes as they are. */
+    GroupConfig applyTo(GroupConfig before) {
+        Map<String, Object> merged = membersOf(before);
+        merged.putAll(members);
+        return GroupConfig.decode(UTF_8.encode(JsonText.of(merged)));
+    }
+
+    static Map<String, Object> describe(GroupConfig group) {
+        Map<String, Object> members = membersOf(group);
+        Map<String, Object> settings = new LinkedHashMap<>();
+        for (Key key : TABLE) {
+            Object value = members.get(key.member);
+            if (value != null && !(key.isRare && value.equals(DEFAULTS.getOrDefault(key.member, List.of())))) {
+                settings.put(key.name, value);
+            }
+        }
+        settings.put("attributes", new TreeMap<>(group.attributes()));
+        return settings;
+    }
+
+    /** The members that a newer broker has, and for which a file has no key. */
+    static List<String> unknownMembers(GroupConfig group) {
+        return group.others().keySet().stream()
+                .filter(member -> TABLE.stream().noneMatch(key -> key.member.equals(member)))
+                .toList();
+    }
+}
