@@ -21,6 +21,14 @@ podNetworks: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16, "fc00::/
 
 clusterDomain: cluster.local
 
+# Replaces the pods' security context, which has the user and group 10001. On OpenShift, which assigns the user:
+# {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+podSecurityContext: {}
+
+# For all pods, including those of the jobs.
+podAnnotations: {}
+serviceAccountName: ""
+
 spread:
   # Never puts two replicas of a group, or two name servers, on one node.
   separateNodes: true
@@ -57,6 +65,14 @@ auth:
 
 tls:
   # Requires TLS on all ports of the servers but metrics. The Secret has the keys tls.crt, tls.key (PKCS#8) and ca.crt.
+  secret: ""
+
+tier:
+  # The second tier, such as s3://BUCKET/PREFIX. Each group stores under URL/GROUP.
+  url: ""
+  # Whole URLs for single groups, such as one that has used a tier before: {broker-a: s3://BUCKET/OLD-PREFIX}
+  groupUrls: {}
+  # The Secret has the key credentials, an AWS credentials file with a default profile.
   secret: ""
 
 grpc:

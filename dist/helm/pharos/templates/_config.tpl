@@ -20,10 +20,10 @@ tls.client.trustCertPath=/etc/pharos/tls/ca.crt
 {{- end }}
 {{- end }}
 
-{{/* The user's keys. toJson keeps a large number from becoming 1e+06. */}}
+{{/* The user's keys. */}}
 {{- define "pharos.conf.custom" -}}
 {{- range $key, $value := . }}
-{{ $key }}={{ kindIs "string" $value | ternary $value (toJson $value) }}
+{{ $key }}={{ include "pharos.text" $value }}
 {{- end }}
 {{- end }}
 
@@ -59,6 +59,9 @@ userKeyFile=/etc/pharos/auth/users-key
 {{- if gt (int .Values.replicas) 1 }}
 enableControllerMode=true
 controllerAddr={{ include "pharos.addresses" (list . "nameserver" 3 9878) }}
+{{- end }}
+{{- if (.Values.tier | default dict).secret }}
+tieredS3CredentialsFile=/etc/pharos/tier/credentials
 {{- end }}
 {{- include "pharos.conf.custom" .Values.broker.config }}
 {{- end }}

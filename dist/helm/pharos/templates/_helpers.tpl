@@ -41,10 +41,47 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- join " " $groups }}
 {{- end }}
 
-{{/* The fields that every pod has. */}}
+{{/*
+The groups that still need the topics and users of the others: those that this upgrade adds, and those that were added by
+an upgrade that failed or was interrupted. Helm keeps each revision's status in the label of a Secret.
+*/}}
+{{- define "pharos.addedGroups" -}}
+{{- $added := list }}
+{{- if include "pharos.installedGroups" . }}
+{{- range .Values.groups }}
+{{- $set := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print (include "pharos.name" $) "-" .) }}
+{{- $revision := dig "metadata" "annotations" "pharos.io/added-in" "" $set }}
+{{- if not $set }}
+{{- $added = append $added . }}
+{{- else if $revision }}
+{{- $release := lookup "v1" "Secret" $.Release.Namespace (printf "sh.helm.release.v1.%s.v%s" $.Release.Name $revision) }}
+{{- if not (has (dig "metadata" "labels" "status" "deployed" $release) (list "deployed" "superseded")) }}
+{{- $added = append $added . }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- join " " $added }}
+{{- end }}
+
+{{/* A value as it was given. Helm reads stored numbers back as floats, which would print as 1e+06. */}}
+{{- define "pharos.text" -}}
+{{ kindIs "string" . | ternary . (toJson .) }}
+{{- end }}
+
+{{/*
+The fields that every pod has. With --reuse-values, Helm ignores the defaults of values that the installed chart lacked, so
+the templates must work without podSecurityContext, podAnnotations, serviceAccountName and tier.
+*/}}
 {{- define "pharos.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
+{{- with .Values.serviceAccountName }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- with .Values.podSecurityContext }}
+securityContext: {{ toJson . }}
+{{- else }}
 securityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -52,6 +89,7 @@ securityContext:
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+{{- end }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -63,7 +101,7 @@ imagePullSecrets:
 {{/* The fields that every container has. */}}
 {{- define "pharos.container" -}}
 {{- $remedy := "is required: build the archive's Dockerfile and push the image to your registry" -}}
-image: "{{ required (print "image.repository " $remedy) .Values.image.repository }}:{{ required (print "image.tag " $remedy) .Values.image.tag }}"
+image: "{{ required (print "image.repository " $remedy) .Values.image.repository }}:{{ required (print "image.tag " $remedy) .Values.image.tag | include "pharos.text" }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -72,15 +110,17 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
+{{/* Takes a dictionary of root, and of optional for a hook that may run before anything is installed. */}}
 {{- define "pharos.volumes" -}}
+{{- $optional := .optional | default false | ternary ", optional: true" "" -}}
 - {name: tmp, emptyDir: {}}
 - {name: run, emptyDir: {medium: Memory}}
-- {name: scripts, configMap: {name: {{ include "pharos.name" . }}-scripts, defaultMode: 365}} # 0555
-{{- with .Values.auth.secret }}
-- {name: auth, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+- {name: scripts, configMap: {name: {{ include "pharos.name" .root }}-scripts, defaultMode: 365{{ $optional }}}} # 0555
+{{- with .root.Values.auth.secret }}
+- {name: auth, secret: {secretName: {{ quote . }}, defaultMode: 288{{ $optional }}}} # 0440
 {{- end }}
-{{- with .Values.tls.secret }}
-- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+{{- with .root.Values.tls.secret }}
+- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288{{ $optional }}}} # 0440
 {{- end }}
 {{- end }}
 

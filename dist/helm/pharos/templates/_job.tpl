@@ -16,6 +16,7 @@ spec:
       labels:
         {{- include "pharos.labels" .root | nindent 8 }}
         app.kubernetes.io/component: job
+      annotations: {{ .root.Values.podAnnotations | default dict | toJson }}
     spec:
       {{- include "pharos.pod" .root | nindent 6 }}
       restartPolicy: Never
@@ -41,7 +42,7 @@ spec:
             - {name: secrets, mountPath: /etc/pharos/secrets}
             {{- end }}
       volumes:
-        {{- include "pharos.volumes" .root | nindent 8 }}
+        {{- include "pharos.volumes" (dict "root" .root "optional" (hasPrefix "pre-" .hooks)) | nindent 8 }}
         {{- if $apply.file }}
         - {name: apply, configMap: {name: {{ include "pharos.name" .root }}-apply}}
         {{- end }}

@@ -13,12 +13,13 @@ pharos.io/group: {{ quote .suffix }}
 
 {{/* Changes whenever the pods must be replaced. */}}
 {{- define "pharos.server.revision" -}}
-{{ print (include "pharos.server.pod" .) (include (print "pharos.conf." .role) .root) (.root.Files.Get "scripts/start") | sha256sum | trunc 16 | quote }}
+{{ print (include "pharos.server.pod" .) (include (print "pharos.conf." .role) .root) (.root.Files.Get "scripts/start") (.root.Values.podAnnotations | default dict | toJson) | sha256sum | trunc 16 | quote }}
 {{- end }}
 
 {{- define "pharos.server.pod" -}}
 {{- $all := .root.Values }}
 {{- $prefix := include "pharos.name" .root }}
+{{- $tier := eq .role "broker" | ternary ($all.tier | default dict) dict }}
 {{- $domain := include "pharos.domain" .root -}}
 {{ include "pharos.pod" .root }}
 # The stop hook's wait, its last attempt, and 90 s for the server.
@@ -58,6 +59,9 @@ containers:
       - {name: NAME_SERVERS, value: {{ $prefix }}-nameserver.{{ $domain }}}
       - {name: UPDATED_NAME_SERVERS, value: {{ $prefix }}-updated.{{ $domain }}}
       {{- end }}
+      {{- if $tier.url }}
+      - {name: TIER_URL, value: {{ dig "groupUrls" .suffix (print (trimSuffix "/" $tier.url) "/" .suffix) $tier | quote }}}
+      {{- end }}
     ports:
       - {name: remoting, containerPort: {{ .port }}}
       - {name: metrics, containerPort: {{ add .port 10000 }}}
@@ -84,6 +88,9 @@ containers:
       periodSeconds: 5
       timeoutSeconds: 5
     {{- if gt (int .replicas) 1 }}
+      # Cluster DNS usually caches a pod's old address for up to 30 s, so a rollout must not go on sooner.
+      # minReadySeconds would not do: many Kubernetes versions ignore it under the Parallel policy.
+      initialDelaySeconds: 30
     lifecycle:
       preStop:
         exec:
@@ -93,9 +100,15 @@ containers:
       - {name: data, mountPath: /var/lib/pharos}
       - {name: conf, mountPath: /etc/pharos/conf}
       {{- include "pharos.mounts" .root | nindent 6 }}
+      {{- if $tier.secret }}
+      - {name: tier, mountPath: /etc/pharos/tier}
+      {{- end }}
 volumes:
+  {{- with $tier.secret }}
+  - {name: tier, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+  {{- end }}
   - {name: conf, configMap: {name: {{ $prefix }}-conf}}
-  {{- include "pharos.volumes" .root | nindent 2 }}
+  {{- include "pharos.volumes" (dict "root" .root) | nindent 2 }}
 {{- end }}
 
 {{- define "pharos.server" -}}
@@ -125,13 +138,14 @@ metadata:
   annotations:
     pharos.io/auth: {{ empty .root.Values.auth.secret | ternary "off" "on" | quote }}
     pharos.io/tls: {{ empty .root.Values.tls.secret | ternary "off" "on" | quote }}
+    {{- if has .suffix (splitList " " (include "pharos.addedGroups" .root)) }}
+    pharos.io/added-in: {{ quote .root.Release.Revision }}
+    {{- end }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .replicas }}
   # No replica is ready alone. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
-  # Cluster DNS usually caches a pod's old address for up to 30 s.
-  minReadySeconds: 30
   selector:
     matchLabels: {{- include "pharos.server.labels" . | nindent 6 }}
   template:
@@ -139,9 +153,7 @@ spec:
       labels:
         {{- include "pharos.server.labels" . | nindent 8 }}
         pharos.io/revision: {{ include "pharos.server.revision" . }}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: {{ add .port 10000 | quote }}
+      annotations: {{ dict "prometheus.io/scrape" "true" "prometheus.io/port" (add .port 10000 | toString) | merge (deepCopy (.root.Values.podAnnotations | default dict)) | toJson }}
     spec: {{- include "pharos.server.pod" . | nindent 6 }}
   volumeClaimTemplates:
     - metadata:

@@ -8,6 +8,18 @@
 {{- fail (printf "the chart uses the name %s itself; give the group another one" .) }}
 {{- end }}
 {{- end }}
+{{- if and (kindIs "float64" .Values.image.tag) (gt .Values.image.tag 9e15) }}
+{{- fail "image.tag is too long for a number, and has lost digits; give it with --set-string, or in quotes" }}
+{{- end }}
+{{- $tier := .Values.tier | default dict }}
+{{- with .Values.broker.config.tieredStoreUrl }}
+{{- if or $tier.url (gt (len $.Values.groups) 1) }}
+{{- fail "each group needs its own second tier; replace broker.config.tieredStoreUrl with tier.url, and keep the URL of the group that has used it in tier.groupUrls" }}
+{{- end }}
+{{- end }}
+{{- if and $tier.groupUrls (not $tier.url) }}
+{{- fail "tier.groupUrls needs tier.url, which applies to all other groups" }}
+{{- end }}
 {{- $remedy := "install a second release and move the clients to it" }}
 {{- range compact (splitList " " (include "pharos.installedGroups" .)) }}
 {{- $set := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print (include "pharos.name" $) "-" .) }}

@@ -12,7 +12,9 @@ kind: ConfigMap
 metadata:
   name: {{ include "pharos.name" . }}-scripts
   labels: {{- include "pharos.labels" . | nindent 4 }}
-data: {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
+data:
+  groups: {{ join " " .Values.groups | quote }}
+  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
 {{- with .Values.apply.file }}
 ---
 apiVersion: v1

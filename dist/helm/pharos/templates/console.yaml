@@ -25,6 +25,7 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+      annotations: {{ .Values.podAnnotations | default dict | toJson }}
     spec:
       {{- include "pharos.pod" . | nindent 6 }}
       containers:
@@ -52,5 +53,5 @@ spec:
             {{- include "pharos.mounts" . | nindent 12 }}
       volumes:
         - {name: users, secret: {secretName: {{ quote .Values.console.usersSecret }}, defaultMode: 288}} # 0440
-        {{- include "pharos.volumes" . | nindent 8 }}
+        {{- include "pharos.volumes" (dict "root" .) | nindent 8 }}
 {{- end }}

@@ -1,20 +1,20 @@
 {{- $installed := compact (splitList " " (include "pharos.installedGroups" .)) }}
-{{- $drain := prepend .Values.drain.options "/etc/pharos/scripts/scale-in" }}
+{{- /* Argo CD runs pre-upgrade hooks on the first sync too, when the ConfigMap with the scripts does not exist yet. */}}
+{{- $unlessNew := "if [ -e \"$0\" ]; then exec \"$0\" \"$@\"; fi; echo 'nothing is installed yet'" }}
+{{- $drain := concat (list "bash" "-c" $unlessNew "/etc/pharos/scripts/scale-in") .Values.drain.options }}
 {{- $env := dict "PREFIX" (include "pharos.name" .) "POD_DOMAIN" (include "pharos.domain" .) "KEPT_GROUPS" (join " " .Values.groups) }}
 {{ include "pharos.job" (dict "root" . "name" "scale-in" "hooks" "pre-upgrade" "retries" 0 "command" $drain "env" (merge (dict "INSTALLED_GROUPS" (join " " $installed)) $env)) }}
 ---
 {{- /* A rollback runs the stored hook of an old revision, whose list of installed groups would be outdated. */}}
 {{ include "pharos.job" (dict "root" . "name" "rollback" "hooks" "pre-rollback" "retries" 0 "command" $drain "env" (merge (dict "INSTALLED_GROUPS" "") $env)) }}
 
-{{- $added := list }}
+{{- $added := compact (splitList " " (include "pharos.addedGroups" .)) }}
 {{- $source := "" }}
 {{- $servers := list (include "pharos.addresses" (list . "nameserver" (include "pharos.nameServerCount" .) 19876)) }}
 {{- range .Values.groups }}
 {{- $servers = append $servers (include "pharos.addresses" (list $ . $.Values.replicas 20911)) }}
-{{- if has . $installed }}
+{{- if and (has . $installed) (not (has . $added)) }}
 {{- $source = $source | default . }}
-{{- else if $installed }}
-{{- $added = append $added . }}
 {{- end }}
 {{- end }}
 {{- if and $installed (not $source) }}

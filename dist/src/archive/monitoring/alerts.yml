@@ -5,14 +5,57 @@ groups:
       # A replica's own metrics lack the group's name, so these rules take it from the label node_id of another metric.
       - record: pharos:masters:count
         expr: |
-          sum by (job, namespace, cluster, node_id) (
-            pharos_replica_master * on (job, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
+          sum by (job, namespace, release, cluster, node_id) (
+            pharos_replica_master * on (job, namespace, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
           )
       - record: pharos:healthy_replicas:count
         expr: |
-          sum by (job, namespace, cluster, node_id) (
-            pharos_replica_healthy * on (job, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
+          sum by (job, namespace, release, cluster, node_id) (
+            pharos_replica_healthy * on (job, namespace, instance) group_left (cluster, node_id) (rocketmq_broker_permission >= bool 0)
           )
+      - record: pharos:permission:max
+        expr: max by (job, namespace, release, cluster, node_id) (rocketmq_broker_permission)
+      - record: pharos:servers_up:count
+        expr: sum by (job, namespace, release) (up{job=~".*pharos.*"})
+
+      # Dead servers export nothing, and Kubernetes also drops their targets. The next two rules look for what has vanished.
+      - alert: PharosClusterDown
+        expr: pharos:servers_up:count == 0 or (last_over_time(pharos:servers_up:count[1d]) unless pharos:servers_up:count)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No server of the cluster responds to scrapes."
+          runbook: docs/monitoring.md#pharosclusterdown
+
+      # A drained group has lost the write permission, whose bit is 2.
+      - alert: PharosGroupDown
+        expr: last_over_time(pharos:permission:max[1d]) % 4 >= 2 unless pharos:permission:max
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No broker of {{ $labels.node_id }} responds, so its messages are unavailable."
+          runbook: docs/monitoring.md#pharosgroupdown
+
+      - alert: PharosTooFewReplicas
+        expr: |
+          count by (job, namespace, release, cluster, node_id) (
+            rocketmq_broker_permission
+            and on (job, namespace, instance) pharos_replica_master == 1
+            and on (job, namespace, instance) pharos_replica_healthy == 0
+          )
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The master of {{ $labels.node_id }} lacks the slaves that it needs, so sends to it fail."
+          runbook: docs/monitoring.md#pharostoofewreplicas
+
+      - alert: PharosNoNameServer
+        expr: pharos_name_servers{registered="true"} == 0 and ignoring (registered) pharos_name_servers{registered="false"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is registered with no name server, so clients cannot find it."
+          runbook: docs/monitoring.md#pharosnonameserver
 
       - alert: PharosServerDown
         expr: up{job=~".*pharos.*"} == 0
@@ -47,7 +90,7 @@ groups:
           runbook: docs/monitoring.md#pharosreplicaunhealthy
 
       - alert: PharosNoControllerLeader
-        expr: max by (job, namespace) (pharos_controller_leader) == 0
+        expr: max by (job, namespace, release) (pharos_controller_leader) == 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -63,7 +106,7 @@ groups:
           runbook: docs/monitoring.md#pharoscontrollerunhealthy
 
       - alert: PharosFrequentElections
-        expr: max by (job, namespace, broker_name) (delta(pharos_controller_master_epoch[15m])) > 5
+        expr: max by (job, namespace, release, broker_name) (delta(pharos_controller_master_epoch[15m])) > 5
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -112,8 +155,8 @@ groups:
 
       - alert: PharosConsumerLagging
         expr: |
-          max by (job, namespace, topic, consumer_group) (
-            rocketmq_consumer_lag_latency_milliseconds and on (job, instance) pharos_replica_master == 1
+          max by (job, namespace, release, topic, consumer_group) (
+            rocketmq_consumer_lag_latency_milliseconds and on (job, namespace, instance) pharos_replica_master == 1
           ) > 600000
         for: 5m
         labels: {severity: warning}
@@ -148,7 +191,7 @@ groups:
           runbook: docs/monitoring.md#pharostransactionsdiscarded
 
       - alert: PharosTimersLate
-        expr: rocketmq_timer_dequeue_latency_milliseconds > 10000 and on (job, instance) pharos_replica_master == 1
+        expr: rocketmq_timer_dequeue_latency_milliseconds > 10000 and on (job, namespace, instance) pharos_replica_master == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -174,7 +217,7 @@ groups:
       - alert: PharosUploadLagging
         expr: |
           pharos_tier_upload_lag_seconds > 2 * pharos_tier_window_seconds + 60
-          and on (job, instance) pharos_replica_master == 1
+          and on (job, namespace, instance) pharos_replica_master == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -270,3 +270,86 @@ tests:
             exp_annotations:
               summary: a uploads too slowly.
               runbook: docs/monitoring.md#pharosuploadlagging
+  # Static targets stay, and those of Kubernetes vanish.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="pharos",namespace="static",instance="a"}', values: 1x20 0x20}
+      - {series: 'up{job="pharos",namespace="pods",instance="a"}', values: 1x20 stale}
+      - {series: 'up{job="pharos",namespace="alive",instance="a"}', values: 1x20 0x20}
+      - {series: 'up{job="pharos",namespace="alive",instance="b"}', values: 1x41}
+    alert_rule_test:
+      - {alertname: PharosClusterDown, eval_time: 20m}
+      - alertname: PharosClusterDown
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, namespace: static}
+            exp_annotations:
+              summary: No server of the cluster responds to scrapes.
+              runbook: docs/monitoring.md#pharosclusterdown
+          - exp_labels: {severity: critical, job: pharos, namespace: pods}
+            exp_annotations:
+              summary: No server of the cluster responds to scrapes.
+              runbook: docs/monitoring.md#pharosclusterdown
+  # broker-b was drained before it stopped, and broker-c runs.
+  - interval: 1m
+    input_series:
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="a",cluster="c",node_id="broker-a"}', values: 6x20 stale}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="b",cluster="c",node_id="broker-b"}', values: 6x10 4x9 stale}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="c",cluster="c",node_id="broker-c"}', values: 6x41}
+    alert_rule_test:
+      - {alertname: PharosGroupDown, eval_time: 20m}
+      - alertname: PharosGroupDown
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, cluster: c, node_id: broker-a}
+            exp_annotations:
+              summary: No broker of broker-a responds, so its messages are unavailable.
+              runbook: docs/monitoring.md#pharosgroupdown
+  - interval: 1m
+    input_series:
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="a",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'pharos_replica_master{job="pharos",instance="a"}', values: 1x41}
+      - {series: 'pharos_replica_healthy{job="pharos",instance="a"}', values: 1x20 0x20}
+      - {series: 'rocketmq_broker_permission{job="pharos",instance="b",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'pharos_replica_master{job="pharos",instance="b"}', values: 0x41}
+      - {series: 'pharos_replica_healthy{job="pharos",instance="b"}', values: 0x41}
+    alert_rule_test:
+      - {alertname: PharosTooFewReplicas, eval_time: 20m}
+      - alertname: PharosTooFewReplicas
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, cluster: c, node_id: broker-a}
+            exp_annotations:
+              summary: The master of broker-a lacks the slaves that it needs, so sends to it fail.
+              runbook: docs/monitoring.md#pharostoofewreplicas
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_name_servers{job="pharos",instance="a",registered="true"}', values: 1x20 0x20}
+      - {series: 'pharos_name_servers{job="pharos",instance="a",registered="false"}', values: 2x20 3x20}
+    alert_rule_test:
+      - {alertname: PharosNoNameServer, eval_time: 20m}
+      - alertname: PharosNoNameServer
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, instance: a, registered: "true"}
+            exp_annotations:
+              summary: a is registered with no name server, so clients cannot find it.
+              runbook: docs/monitoring.md#pharosnonameserver
+  # Releases share a name, or a namespace.
+  - interval: 1m
+    input_series:
+      - {series: 'pharos_replica_master{job="pharos",namespace="one",release="pharos",instance="pharos-0"}', values: 1x20 0x20}
+      - {series: 'rocketmq_broker_permission{job="pharos",namespace="one",release="pharos",instance="pharos-0",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'pharos_replica_master{job="pharos",namespace="two",release="pharos",instance="pharos-0"}', values: 1x41}
+      - {series: 'rocketmq_broker_permission{job="pharos",namespace="two",release="pharos",instance="pharos-0",cluster="c",node_id="broker-a"}', values: 6x41}
+      - {series: 'pharos_replica_master{job="pharos",namespace="one",release="other",instance="other-0"}', values: 1x41}
+      - {series: 'rocketmq_broker_permission{job="pharos",namespace="one",release="other",instance="other-0",cluster="c",node_id="broker-a"}', values: 6x41}
+    alert_rule_test:
+      - {alertname: PharosNoMaster, eval_time: 20m}
+      - alertname: PharosNoMaster
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, namespace: one, release: pharos, cluster: c, node_id: broker-a}
+            exp_annotations:
+              summary: broker-a has no master, so sends to it fail.
+              runbook: docs/monitoring.md#pharosnomaster

@@ -2,20 +2,24 @@ package io.pharos.interop.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The alert rules and the dashboard, without a running server. */
+@Tag(Tags.INTEGRATION)
 class AlertRulesTest {
     private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yml");
 
     @Test
     void rulesPassTheirUnitTests() {
-        Programs.require("the alert rules", "promtool");
+        Prerequisites.requirePrograms("the alert rules", "promtool");
 
         assertThat(Programs.run("promtool", "test", "rules", CASES.toString()).succeed())
                 .contains("SUCCESS");
@@ -36,6 +40,16 @@ class AlertRulesTest {
                     assertThat(rule.text("annotations.runbook"))
                             .isEqualTo("docs/monitoring.md#" + name.toLowerCase(Locale.ROOT));
                 });
+    }
+
+    /** Pods of two releases can have the same names. */
+    @Test
+    void dashboardShowsOneRelease() throws IOException {
+        assertThat(Monitoring.dashboardQueries())
+                .isNotEmpty()
+                .allSatisfy(query -> assertThat(query)
+                        .contains("namespace=\"$namespace\", release=\"$release\"")
+                        .doesNotContain("{job=~\"$job\"}", "on (job, instance)"));
     }
 
     /** The servers' own tests compare that page with what they export. */

@@ -2,6 +2,8 @@ package io.pharos.interop.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,12 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Installs and upgrades the chart on a real API server. No controller runs, so the test reports the hooks' results. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.INTEGRATION)
 @Timeout(900)
 class ChartApiServerTest {
     private static final String KUBECONFIG = """
@@ -46,7 +48,8 @@ class ChartApiServerTest {
 
     @BeforeEach
     void startApiServer() throws IOException {
-        Programs.require("the Helm chart on an API server", "helm", "kubectl", "kube-apiserver", "etcd", "openssl");
+        Prerequisites.requirePrograms(
+                "the Helm chart on an API server", "helm", "kubectl", "kube-apiserver", "etcd", "openssl");
         Path home = Programs.directory("ChartApiServerTest");
         helm = new Helm(home);
         int port = TestPorts.reserve();
@@ -94,7 +97,8 @@ class ChartApiServerTest {
 
     @Test
     void installsScalesAndRefusesUnsafeChanges() throws IOException {
-        String everything = Helm.SECURED + ",grpc.serviceType=LoadBalancer,apply.file=topics:,apply.secret=apps";
+        String everything = Helm.SECURED
+                + ",grpc.serviceType=LoadBalancer,apply.file=topics:,apply.secret=apps,tier.url=s3://mq,tier.secret=s3,podAnnotations.team=mq";
         Path manifest = helm.home().resolve("all.yaml");
         Files.writeString(manifest, helm.release("template", everything).succeed());
         assertThat(kubectl(
@@ -108,6 +112,12 @@ class ChartApiServerTest {
                 .contains("job.batch/pharos-configure", "deployment.apps/pharos-console");
         helm.release("install", Helm.SECURED).succeed();
 
+        CompletableFuture<Programs.Result> interrupted = upgrade(TWO_GROUPS, "--set=image.tag=2");
+        finishHook("pharos-scale-in", SUCCEEDED);
+        finishHook("pharos-configure", FAILED);
+        interrupted.join().fail();
+        kubectl("delete", "job", "pharos-configure").succeed();
+
         CompletableFuture<Programs.Result> scaleOut = upgrade(TWO_GROUPS, "--set=image.tag=2");
         finishHook("pharos-scale-in", SUCCEEDED);
         assertThat(finishHook("pharos-configure", SUCCEEDED))
@@ -115,6 +125,7 @@ class ChartApiServerTest {
                 .containsEntry("SOURCE_GROUP", "broker-a");
         scaleOut.join().succeed();
         assertThat(statefulSets()).contains("pharos-broker-b");
+        assertThat(upgrade(TWO_GROUPS, "--dry-run=server").join().succeed()).doesNotContain("pharos-configure");
 
         assertThat(upgrade(TWO_GROUPS, "--set=replicas=5,tls.secret=").join().fail())
                 .contains("tls is on in this release");
@@ -133,6 +144,14 @@ class ChartApiServerTest {
         finishHook("pharos-scale-in", SUCCEEDED);
         drained.join().succeed();
         assertThat(statefulSets()).contains("pharos-broker-a").doesNotContain("pharos-broker-b");
+
+        helm.release("upgrade", Helm.SECURED, "--no-hooks", "--set=image.tag=20261225")
+                .succeed();
+        helm.run("upgrade", "pharos", Helm.CHART, "--namespace=mq", "--no-hooks", "--reuse-values")
+                .succeed();
+        assertThat(kubectl("get", "statefulset", "pharos-broker-a", "--output=yaml")
+                        .succeed())
+                .contains("image: pharos:20261225\n");
 
         helm.run("uninstall", "pharos").succeed();
         assertThat(statefulSets()).isEmpty();

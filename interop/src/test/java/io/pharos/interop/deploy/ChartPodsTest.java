@@ -8,6 +8,8 @@ import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.Subnet;
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,15 +26,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the chart's commands, configuration, probes and hooks as processes in network namespaces. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.SOAK)
 @Timeout(1_800)
 class ChartPodsTest {
     private static final Logger LOG = LoggerFactory.getLogger(ChartPodsTest.class);
@@ -88,7 +90,7 @@ class ChartPodsTest {
 
     @BeforeEach
     void prepare(TestInfo test) throws IOException {
-        Programs.require("the Helm chart's pods", "helm", "openssl", "unshare", "ip");
+        Prerequisites.requirePrograms("the Helm chart's pods", "helm", "openssl", "unshare", "ip");
         subnet = Subnet.create(26);
         assumeTrue(subnet.isPresent());
         Path directory = Programs.directory(test.getTestMethod().orElseThrow().getName());
@@ -109,6 +111,7 @@ class ChartPodsTest {
 
     @Test
     void securedNodeKeepsItsMessagesThroughAnUpgrade() throws Exception {
+        options.add("--set=tier.url=file:///var/lib/pharos/tier");
         List<Node> first = render("--set=replicas=1");
         deploy(first);
         assertThat(kubelet.runJob(first, "pharos-configure").succeed()).contains("+ topic orders", "+ user shop");
@@ -121,6 +124,8 @@ class ChartPodsTest {
         assertThat(before.exec(LAUNCHER, "kv", "put", "space", "key", "value", "--tls-insecure", "--timeout=30s")
                         .fail())
                 .contains("sign");
+        assertThat(before.exec(PHAROS, "storage", "status", "--timeout=30s").succeed())
+                .contains("file:///var/lib/pharos/tier/broker-a");
         assertConsoleServes(first, before);
 
         List<Node> next = render("--set=replicas=1,image.tag=2");
@@ -132,6 +137,39 @@ class ChartPodsTest {
         assertThat(after.exec(PHAROS, "consume", "orders", "--count=1", "--idle=1m", "--timeout=30s")
                         .succeed())
                 .contains("hello");
+    }
+
+    /** Argo CD runs the pre-upgrade hook before each sync. The first sync may install servers that cannot start. */
+    @Test
+    void preUpgradeHookPassesWithoutServersUnlessAGroupIsRemoved() throws Exception {
+        List<Node> release = render("--set=groups={broker-a,broker-b}");
+        assertThat(kubelet.runJob(release, "pharos-scale-in").succeed()).contains("nothing is installed yet");
+
+        kubelet.store(release);
+
+        kubelet.runJob(release, "pharos-scale-in").succeed();
+        assertThat(kubelet.runJob(render(), "pharos-scale-in").fail()).contains("cannot list the broker groups");
+    }
+
+    @Test
+    void stopHookEndsOnRequestAndOnUninstall() throws Exception {
+        List<Node> release =
+                render("--set-json=podSecurityContext={\"runAsUser\":1000650000,\"runAsGroup\":0,\"fsGroup\":0}");
+        kubelet.store(release);
+        Node template = Helm.find(release, "StatefulSet", "pharos-nameserver").at("spec.template");
+        Pod alone = kubelet.create("pharos-nameserver-0", template);
+        alone.start();
+        Kubelet.until("the start", () -> alone.passes("startupProbe"));
+        List<String> hook = alone.container().texts("lifecycle.preStop.exec.command");
+        Process waiting = alone.spawn(hook, "first-stop.log");
+        Kubelet.until("the refusal", () -> !alone.log("run/stop-reason").isBlank());
+
+        alone.exec("touch", "/run/pharos/stop-now").succeed();
+        assertThat(Kubelet.exitCode(waiting)).isZero();
+
+        alone.exec("rm", "/run/pharos/stop-now").succeed();
+        kubelet.store(List.of());
+        kubelet.delete(alone);
     }
 
     @Test

@@ -2,21 +2,27 @@ package io.pharos.interop.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Helm renders without an API server. */
+@Tag(Tags.INTEGRATION)
 class ChartTest {
     private Helm helm;
 
     @BeforeEach
     void findHelm(@TempDir Path home) {
-        Programs.require("the Helm chart", "helm");
+        Prerequisites.requirePrograms("the Helm chart", "helm");
         helm = new Helm(home);
     }
 
@@ -48,12 +54,67 @@ class ChartTest {
                 .contains("\nmaxMessageSize=8000000");
     }
 
+    /** A values file, like {@code --reuse-values}, makes every number a float. */
+    @Test
+    void numericTagStaysAsGiven() throws IOException {
+        Path values =
+                Files.writeString(helm.home().resolve("values.yaml"), "image: {repository: pharos, tag: 20261225}");
+
+        assertThat(helm.run("template", Helm.CHART, "--values=" + values).succeed())
+                .contains("\"pharos:20261225\"")
+                .doesNotContain("e+07");
+    }
+
+    @Test
+    void valuesOfAnOlderChartStillRender() {
+        assertThat(helm.render("--set=tier=null,podAnnotations=null,podSecurityContext=null,serviceAccountName=null"))
+                .isEqualTo(helm.render());
+    }
+
+    @Test
+    void rolloutWaitsForDnsCachesWithoutMinReadySeconds() {
+        assertThat(Helm.all(helm.render(), "StatefulSet"))
+                .extracting(set -> set.text("spec.template.spec.containers.0.readinessProbe.initialDelaySeconds"))
+                .containsExactly("30", "30");
+    }
+
+    @Test
+    void eachGroupHasItsOwnTier() {
+        List<Node> release = helm.render(
+                "--set=groups={old,new},tier.url=s3://mq/prod/,tier.groupUrls.old=s3://mq/first,tier.secret=s3");
+
+        assertThat(Helm.find(release, "StatefulSet", "pharos-new").toString())
+                .contains("s3://mq/prod/new", "/etc/pharos/tier", "secretName=s3");
+        assertThat(Helm.find(release, "StatefulSet", "pharos-old").toString()).contains("s3://mq/first");
+        assertThat(Helm.find(release, "ConfigMap", "pharos-conf").map("data").get("broker.conf"))
+                .contains("tieredS3CredentialsFile=/etc/pharos/tier/credentials");
+        assertThat(release).contains(Helm.find(helm.render(), "StatefulSet", "pharos-nameserver"));
+    }
+
+    @Test
+    void platformCanAssignTheUserAndAnnotateEveryPod() {
+        List<Node> release = helm.render(
+                Helm.SECURED,
+                "--set=podSecurityContext.runAsNonRoot=true,podAnnotations.team=mq,serviceAccountName=mq");
+
+        assertThat(release)
+                .filteredOn(object -> object.at("spec.template").exists())
+                .hasSize(5)
+                .allSatisfy(object -> {
+                    assertThat(object.map("spec.template.spec.securityContext")).containsOnlyKeys("runAsNonRoot");
+                    assertThat(object.map("spec.template.metadata.annotations")).containsEntry("team", "mq");
+                    assertThat(object.text("spec.template.spec.serviceAccountName"))
+                            .isEqualTo("mq");
+                });
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             replicas=2                                           | replicas
             broker.memroy=1Gi                                    | memroy
             image.repository=                                    | image.repository is required
             replicas=1,groups={a,b}                              | list one group
+            groups={a,b},broker.config.tieredStoreUrl=s3://mq/a  | each group needs its own second tier
             groups={nameserver}                                  | give the group another one
             groups={a-name-that-is-too-long-for-the-labels-of-a-pod} | more than 52 characters
             """)

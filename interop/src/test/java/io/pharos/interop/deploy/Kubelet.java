@@ -1,6 +1,5 @@
 package io.pharos.interop.deploy;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +26,17 @@ final class Kubelet implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
-    private static final String DOMAIN = ".mq.svc.cluster.local";
+    static final String DOMAIN = ".mq.svc.cluster.local";
 
+    private final ClusterDns dns;
     private final Subnet subnet;
     private final Path directory;
     private final List<Pod> pods = new CopyOnWriteArrayList<>();
     private volatile List<Node> objects = List.of();
     private int nextHost;
 
-    Kubelet(Subnet subnet, Path directory) {
+    Kubelet(Subnet subnet, Path directory) throws IOException {
+        dns = new ClusterDns(subnet.ownAddress());
         this.subnet = subnet;
         this.directory = directory;
     }
@@ -63,7 +65,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     /** Makes these the release's objects. Services change at once. */
-    void store(List<Node> release) throws IOException {
+    void store(List<Node> release) {
         objects = release;
         publishNames();
     }
@@ -81,11 +83,10 @@ final class Kubelet implements AutoCloseable {
         Pod pod = new Pod(name, template, host, subnet.address(host), directory.resolve(host + "-" + name));
         Map<String, Path> mounts = new LinkedHashMap<>();
         mounts.put("/opt/pharos/current", directory.resolve("image"));
-        mounts.put("/dns", directory.resolve("dns"));
         for (Node mount : pod.container().list("volumeMounts")) {
             mounts.put(mount.text("mountPath"), volume(pod, mount.text("name")));
         }
-        pod.create(subnet.prefix(host), mounts);
+        pod.create(subnet.prefix(host), subnet.ownAddress(), mounts);
         pods.add(pod);
         publishNames();
         LOG.info("pod created name=[{}] address=[{}]", name, pod.address);
@@ -102,6 +103,9 @@ final class Kubelet implements AutoCloseable {
         Node source = volume.at(volume.at("secret").exists() ? "secret" : "configMap");
         if (!source.exists()) {
             Programs.run("chown", pod.user(), path.toString()).succeed();
+            return path;
+        }
+        if (source.text("optional").equals("true") && objects.isEmpty()) {
             return path;
         }
         if (volume.at("secret").exists()) {
@@ -123,21 +127,18 @@ final class Kubelet implements AutoCloseable {
         return path;
     }
 
-    private synchronized void publishNames() throws IOException {
-        StringBuilder hosts =
-                new StringBuilder("127.0.0.1 localhost\n127.0.0.2 kubernetes.default.svc.cluster.local\n");
-        pods.forEach(pod -> hosts.append(pod.address + " " + pod.name + "\n"));
+    private synchronized void publishNames() {
+        Map<String, List<String>> records = new HashMap<>();
+        records.put("kubernetes.default.svc.cluster.local", List.of(subnet.ownAddress()));
         for (Node service : Helm.all(objects, "Service")) {
-            String name = service.text("metadata.name");
+            String name = service.text("metadata.name") + DOMAIN;
             if (service.text("spec.publishNotReadyAddresses").equals("true")) {
-                for (Pod pod : pods(service.map("spec.selector"))) {
-                    hosts.append(pod.address + " " + name + DOMAIN + "\n");
-                    hosts.append(pod.address + " " + pod.name + "." + name + DOMAIN + "\n");
-                }
+                List<Pod> selected = pods(service.map("spec.selector"));
+                records.put(name, selected.stream().map(pod -> pod.address).toList());
+                selected.forEach(pod -> records.put(pod.name + "." + name, List.of(pod.address)));
             }
         }
-        Path dns = Files.createDirectories(directory.resolve("dns"));
-        Files.move(Files.writeString(dns.resolve("next"), hosts), dns.resolve("hosts"), ATOMIC_MOVE);
+        dns.publish(records);
     }
 
     /** Creates a StatefulSet's missing pods at once, and replaces outdated ones from the highest ordinal down. */
@@ -167,6 +168,7 @@ final class Kubelet implements AutoCloseable {
             }
         }
         assertThat(pod.process().isAlive()).as("%s", pod.log("output.log")).isTrue();
+        until(pod.name + " initial delay", pod::isPastInitialDelay);
         LOG.info("pod ready name=[{}]", pod.name);
     }
 
@@ -218,6 +220,7 @@ final class Kubelet implements AutoCloseable {
     @Override
     public void close() {
         pods.forEach(Pod::kill);
+        dns.close();
         subnet.close();
     }
 }

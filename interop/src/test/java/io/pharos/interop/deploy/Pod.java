@@ -8,6 +8,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ final class Pod {
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final List<Process> processes = new ArrayList<>();
     private @Nullable Process main;
+    private volatile long startedNanos;
 
     volatile boolean terminating;
 
@@ -67,12 +69,18 @@ final class Pod {
     }
 
     /** Prepares the root directory and the environment. The mounts map a path in the pod to a directory outside. */
-    void create(List<String> networkPrefix, Map<String, Path> mounts) throws IOException {
+    void create(List<String> networkPrefix, String dnsServer, Map<String, Path> mounts) throws IOException {
         Path root = directory.resolve("root");
         Path etc = Files.createDirectories(root.resolve("etc"));
-        Files.writeString(etc.resolve("nsswitch.conf"), "hosts: files\n");
+        Files.writeString(etc.resolve("nsswitch.conf"), "hosts: files dns\n");
         Files.writeString(etc.resolve("host.conf"), "multi on\n");
-        Files.createSymbolicLink(etc.resolve("hosts"), Path.of("/dns/hosts"));
+        Files.writeString(
+                etc.resolve("resolv.conf"),
+                "search mq.svc.cluster.local svc.cluster.local cluster.local\nnameserver " + dnsServer
+                        + "\noptions ndots:5\n");
+        // The kubelet gives a StatefulSet's pod its full name, whether DNS has it or not.
+        String fullName = name.matches(".+-\\d+") ? name + "." + name.replaceFirst("-\\d+$", "") + Kubelet.DOMAIN : "";
+        Files.writeString(etc.resolve("hosts"), "127.0.0.1 localhost\n" + address + " " + fullName + " " + name + "\n");
         enter.addAll(networkPrefix);
         enter.addAll(List.of("unshare", "--mount", "bash", "-c", ENTER, "enter", root.toString(), user()));
         String java = System.getProperty("java.home");
@@ -106,7 +114,15 @@ final class Pod {
     }
 
     void start() throws IOException {
+        startedNanos = System.nanoTime();
         main = spawn(container().texts("command"), "output.log");
+    }
+
+    boolean isPastInitialDelay() {
+        Node delay = container().at("readinessProbe.initialDelaySeconds");
+        return !delay.exists()
+                || Duration.ofNanos(System.nanoTime() - startedNanos).toSeconds()
+                        >= Long.parseLong(container().text("readinessProbe.initialDelaySeconds"));
     }
 
     Process process() {

@@ -2,22 +2,15 @@ package io.pharos.interop.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs programs from the PATH. */
 final class Programs {
-    private static final Logger LOG = LoggerFactory.getLogger(Programs.class);
-
     private Programs() {}
 
     /** The output includes standard error. */
@@ -31,18 +24,6 @@ final class Programs {
             assertThat(code).as("%s", output).isNotZero();
             return output;
         }
-    }
-
-    /** Skips the test, and reports that, if a program is missing. */
-    static void require(String subject, String... programs) {
-        List<String> missing = Stream.of(programs)
-                .filter(program -> Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .noneMatch(directory -> Files.isExecutable(Path.of(directory, program))))
-                .toList();
-        if (!missing.isEmpty()) {
-            LOG.warn("NOT TESTED: {}, because the PATH lacks {}", subject, missing);
-        }
-        assumeTrue(missing.isEmpty());
     }
 
     static Result run(String... command) {

@@ -10,6 +10,8 @@ import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
+import io.pharos.suite.internal.Prerequisites;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,13 +22,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The alert rules and the dashboard on a real Prometheus that scrapes a group of three replicas. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
 @Timeout(900)
+@Tag(Tags.CLUSTER)
 class PrometheusTest {
     private static final String CONFIG = """
             global: {scrape_interval: 2s, evaluation_interval: 2s}
@@ -39,8 +41,8 @@ class PrometheusTest {
     private final List<String> targets = new ArrayList<>();
 
     @Test
-    void everyExpressionWorksAndAKilledReplicaRaisesItsAlert() throws Exception {
-        Programs.require("the alert rules on Prometheus", "prometheus");
+    void everyExpressionWorksAndKilledReplicasRaiseAlerts() throws Exception {
+        Prerequisites.requirePrograms("the alert rules on Prometheus", "prometheus");
         Path directory = Programs.directory("PrometheusTest");
         try (Lab lab = new Lab(PrometheusTest.class)) {
             List<ChildJvm> brokers = startCluster(lab, directory);
@@ -70,6 +72,13 @@ class PrometheusTest {
                         "the alerts", () -> firing().containsAll(List.of("PharosServerDown", "PharosReplicaMissing")));
                 assertThat(query("ALERTS{alertname='PharosReplicaMissing', node_id='broker-a'}"))
                         .hasSize(1);
+
+                brokers.get(1).kill();
+                Kubelet.until(
+                        "a critical alert",
+                        () -> firing().stream().anyMatch(List.of("PharosTooFewReplicas", "PharosNoMaster")::contains));
+                brokers.get(2).kill();
+                Kubelet.until("the dead group", () -> firing().contains("PharosGroupDown"));
             } finally {
                 Programs.kill(server);
             }
@@ -88,7 +97,11 @@ class PrometheusTest {
                     throw new IllegalStateException("this message becomes a dead letter");
                 });
         for (String expression : Monitoring.dashboardQueries()) {
-            String query = expression.replace("$job", "pharos").replace("$__rate_interval", "1m");
+            String query = expression
+                    .replace("$job", "pharos")
+                    .replace("$namespace", "")
+                    .replace("$release", "")
+                    .replace("$__rate_interval", "1m");
             await(query)
                     .atMost(Kubelet.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
