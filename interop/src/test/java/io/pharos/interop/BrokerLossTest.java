@@ -9,8 +9,7 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
-import io.pharos.interop.peer.Stalls;
-import io.pharos.testkit.Stopwatch;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +18,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers are killed and frozen, and name servers restarted, while routes are asked for. */
+@Tag(Tags.INTEGRATION)
 class BrokerLossTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
     private static final int DEADLINE_SECONDS = 5;
     /** Within how many seconds a restored broker must come back; brokers here register every ten seconds. */
     private static final int RESTORED_SECONDS = 15;
@@ -56,26 +56,25 @@ class BrokerLossTest {
     }
 
     @Test
-    void aKilledBrokerLeavesTheRouteWithinASecond() {
-        Stopwatch watch = Stopwatch.start();
+    void aKilledBrokerLeavesTheRouteWhenItsConnectionCloses() {
+        long before = removals("single", "connection closed");
         SINGLE.child().kill();
         await("route of the killed broker")
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> OURS.route("single").code() == Requests.TOPIC_NOT_EXIST);
-        assertThat(watch.elapsed()).isLessThan(A_SECOND.plus(Stalls.ALLOWANCE));
+        await("the cause").until(() -> removals("single", "connection closed") > before);
         assertThat(OURS.ask(Requests.CLUSTER_INFO, Map.of()).body()).doesNotContain("single");
         SINGLE.restart();
     }
 
     @Test
     void aFrozenMasterLeavesAtItsDeadlineItsSlaveActsAndItComesBack() {
-        Stopwatch watch = Stopwatch.start();
+        long before = removals("group", "silent");
         MASTER.child().freeze();
         try {
             await("the frozen master's end")
                     .until(() -> !OURS.route("group").body().contains(MASTER.address()));
-            assertThat(watch.elapsed())
-                    .isLessThan(Duration.ofSeconds(DEADLINE_SECONDS + 2).plus(Stalls.ALLOWANCE));
+            await("the cause").until(() -> removals("group", "silent") > before);
             await("the acting slave")
                     .untilAsserted(
                             () -> assertThat(OURS.route("group").body()).contains("\"0\":\"" + SLAVE.address() + "\""));
@@ -140,5 +139,9 @@ class BrokerLossTest {
                 .filter(file -> file.toString().matches(".*/routes\\.gen-\\d+"))
                 .max(Comparator.comparing(file -> file.toFile().lastModified()))
                 .orElseThrow();
+    }
+
+    private static long removals(String broker, String reason) {
+        return OURS.child().logged("broker removed .* broker=\\[" + broker + "] id=\\[0] .* reason=\\[" + reason);
     }
 }

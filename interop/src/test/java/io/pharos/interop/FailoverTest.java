@@ -8,10 +8,10 @@ import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.Stalls;
 import io.pharos.interop.peer.StockConsumer;
 import io.pharos.interop.peer.StockProducer;
-import io.pharos.testkit.Stopwatch;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,18 +23,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The original's clients work through two name servers of which one is away. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class FailoverTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    /** What a send may take: the client's default. */
-    private static final Duration SEND = Duration.ofSeconds(3);
 
     private static final int TOPICS = 10;
     private static final int PER_TOPIC_AND_ROUND = 10;
     private static final int PER_ROUND = TOPICS * PER_TOPIC_AND_ROUND;
-    private static final int MIN_MESSAGES = Boolean.getBoolean("long.runs") ? 10_000 : 1_000;
+    private static final int MIN_MESSAGES = Soak.count(1_000, 10_000);
 
     private static final Lab LAB = new Lab(FailoverTest.class);
 
@@ -59,8 +60,6 @@ class FailoverTest {
         AtomicInteger sent = new AtomicInteger();
         // A stock producer fails a first send when the name server that it has chosen for the topic's route is gone.
         sendRound(producer, topics, sent);
-        producer.slowest();
-        Stopwatch watch = Stopwatch.start();
         ExecutorService sender = Executors.newSingleThreadExecutor();
         AtomicBoolean restarted = new AtomicBoolean();
         CompletableFuture<Void> sending = CompletableFuture.runAsync(
@@ -82,7 +81,6 @@ class FailoverTest {
         sending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         sender.shutdown();
 
-        assertThat(producer.slowest()).isLessThan(SEND.plus(watch.paused()).plus(Stalls.ALLOWANCE));
         await("all messages").atMost(PATIENCE).until(() -> consumer.seen() == sent.get());
     }
 

@@ -10,13 +10,16 @@ import io.pharos.interop.peer.RawBroker;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker whose connections come and go quickly: the end of an old one says nothing about the new one. */
+@Tag(Tags.INTEGRATION)
 class FastReconnectTest {
     private static final int TIMES = 500;
 

@@ -10,6 +10,7 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawBroker;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.RouteWatch;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -24,9 +25,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ten thousand hostile frames from two hundred connections while a normal client's queries go on. */
+@Tag(Tags.INTEGRATION)
 class HostileFramesTest {
     private static final int CONNECTIONS = 200;
     private static final int FRAMES_EACH = 50;

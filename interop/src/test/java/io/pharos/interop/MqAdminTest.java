@@ -11,6 +11,7 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Printed;
 import io.pharos.interop.peer.StockConsumer;
 import io.pharos.interop.peer.StockProducer;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The original's command line cannot tell which name server it talks to. */
+@Tag(Tags.INTEGRATION)
 class MqAdminTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String UNDO = " || ";

@@ -13,14 +13,15 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.Requests;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Stock brokers that are frozen or cut off, registering as they are delivered: each 30 seconds. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.SOAK)
 class ProbingTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     /** Ten seconds, and what a loaded machine adds; {@link NoticeMeasurement} measures. */

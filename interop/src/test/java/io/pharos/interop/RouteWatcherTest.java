@@ -17,6 +17,7 @@ import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Our watcher with a stock broker, at Pharos and at the original, which it polls. */
+@Tag(Tags.INTEGRATION)
 class RouteWatcherTest {
     private static final Duration POLL = Duration.ofMillis(500);
     /** What is heard of during a test has not been polled. */

@@ -11,6 +11,7 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.Requests;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two masters, one of them of the older release, and a slave register with Pharos and with the original at once. */
+@Tag(Tags.INTEGRATION)
 class SameAnswersTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final String TOPIC = "Orders";

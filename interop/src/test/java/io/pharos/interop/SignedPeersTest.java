@@ -9,6 +9,7 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.StockProducer;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +17,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The original's broker, command line and producer sign as they do, at a name server that asks for it on all planes. */
+@Tag(Tags.INTEGRATION)
 class SignedPeersTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final int NO_PERMISSION = 16;

@@ -9,6 +9,7 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Standalone;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -22,9 +23,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first five minutes with Pharos: one command, and a stock client that knows nothing but an address. */
+@Tag(Tags.INTEGRATION)
 class StandaloneTest {
     private static final int COUNT = 20;
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -13,15 +13,16 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.StockProducer;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A stop-write of the original's {@code mqadmin} holds, whatever becomes of the stock broker and the name server. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.SOAK)
 class StopWriteTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final int GET_MAX_OFFSET = 30;

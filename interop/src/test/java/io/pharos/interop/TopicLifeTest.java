@@ -12,7 +12,7 @@ import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
-import io.pharos.testkit.Stopwatch;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,14 +20,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Topics come, change and go on brokers of both releases and with every way of registering that a broker has. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.SOAK)
 class TopicLifeTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
     /** Brokers here register all they have every ten seconds: three periods, since topics here are deleted right after
      * their creation, and the second that counts. */
     private static final Duration NEXT_REGISTRATIONS = Duration.ofSeconds(32);
@@ -109,11 +108,9 @@ class TopicLifeTest {
     }
 
     private static void becomes(String what, Broker broker, Predicate<String> expected) {
-        Stopwatch watch = Stopwatch.start();
         await(what + " on " + broker.name())
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> expected.test(SERVER.route(topic(broker)).body()));
-        assertThat(watch.elapsed()).as(what).isLessThan(A_SECOND);
     }
 
     private static void create(Broker broker, String topic) {

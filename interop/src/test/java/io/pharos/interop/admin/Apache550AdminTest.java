@@ -3,18 +3,20 @@ package io.pharos.interop.admin;
 import static io.pharos.interop.admin.Fixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.drain.Drain;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.Release;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tags.INTEGRATION)
 class Apache550AdminTest extends ApacheBrokerCases {
     Apache550AdminTest() {
         super(Broker.Kind.STOCK, Release.V5_5_0);
@@ -42,8 +44,8 @@ class Apache550AdminTest extends ApacheBrokerCases {
     }
 
     @Test
+    @Tag(Tags.SOAK)
     void waitsForAPoppedMessageThatIsNotAcknowledged() {
-        assumeTrue(Boolean.getBoolean("long.runs"));
         String topic = topic("popped");
         broker.putGroup(GroupConfig.of("poppers"));
         send(broker, topic, "one", Map.of());

@@ -1,24 +1,30 @@
 package io.pharos.interop.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.StockProducer;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a cluster with ACL 2.0 from Apache RocketMQ to Pharos, and manages its users with {@code mqadmin} on both. */
+@Tag(Tags.INTEGRATION)
 class ApacheAclTest {
     private static final String AUTH = "org.apache.rocketmq.auth.";
 
@@ -86,6 +92,30 @@ class ApacheAclTest {
         assertThat(producer.send("orders", 3, 1).stored()).isZero();
         mqadmin(fresh, "deleteAcl -s User:shop -r Topic:ord*");
         assertThat(mqadmin(fresh, "listAcl")).contains("Group:shop").doesNotContain("Topic:ord*");
+    }
+
+    @Test
+    void apacheProxyChecksTheUsersOfPharos() throws Exception {
+        names = lab.nameServer(NameServer.Kind.PHAROS);
+        Broker broker = lab.broker(secured("a", names).as(Broker.Kind.PHAROS));
+        tools = lab.mqAdmin("admin", "admin-secret");
+        broker.awaitRegistered(names);
+        mqadmin(broker, "updateTopic -t orders");
+        mqadmin(broker, "updateTopic -t other");
+        mqadmin(broker, "createUser -u shop -p shop-secret");
+        mqadmin(broker, "createAcl -s User:shop -r Topic:orders -a Pub -d Allow");
+        PopPeers peers = new PopPeers(lab);
+        String proxy = peers.proxy(names.address(), """
+                "authenticationEnabled": true, "authorizationEnabled": true, "enableAclRpcHookForClusterMode": true,
+                "authenticationMetadataProvider": "org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider",
+                "authorizationMetadataProvider": "org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider",
+                "innerClientAuthenticationCredentials": "{\\"accessKey\\":\\"admin\\",\\"secretKey\\":\\"admin-secret\\"}",
+                """);
+
+        GrpcClient shop = peers.java(proxy, PopPeers.LONG_TIMEOUT, "-Daccess.key=shop", "-Dsecret.key=shop-secret");
+
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> shop.send("orders", "m", "t"));
+        assertThatThrownBy(() -> shop.send("other", "m", "t")).isNotNull();
     }
 
     private String mqadmin(Broker broker, String line) {

@@ -18,17 +18,22 @@ import io.pharos.interop.peer.Workload;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Replaces a broker under load with {@code pharos drain}, and kills it as soon as the drain says that it is safe. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class BrokerReplacementTest {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReplacementTest.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -54,7 +59,7 @@ class BrokerReplacementTest {
                         new Scenario(Broker.Kind.OLD_STOCK, NameServer.Kind.STOCK, Release.V4_9_7, 1, true),
                         new Scenario(Broker.Kind.STOCK, NameServer.Kind.STOCK, Release.V5_5_0, 30, false),
                         new Scenario(Broker.Kind.PHAROS, NameServer.Kind.STOCK, Release.V4_9_7, 30, false))
-                .limit(Boolean.getBoolean("long.runs") ? Long.MAX_VALUE : 1);
+                .limit(Soak.isRunning() ? Long.MAX_VALUE : 1);
     }
 
     @ParameterizedTest

@@ -18,22 +18,25 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A drain moves the timers of Apache RocketMQ 5.5.0 to Pharos. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class TimerHandoverTest {
     private static final String TOPIC = "reminders";
     private static final String TIMER_TOPIC = "rmq_sys_wheel_timer";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The long run waits for the delivery. */
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-
-    private static final Duration DELAY = LONG ? Duration.ofMinutes(1) : Duration.ofHours(1);
+    /** A soak run waits for the delivery. */
+    private static final Duration DELAY = Soak.isRunning() ? Duration.ofMinutes(1) : Duration.ofHours(1);
 
     @Test
     void eachPendingTimerMovesOnceAndIsCancelledAtItsSource() throws Exception {
@@ -81,7 +84,7 @@ class TimerHandoverTest {
         assertThat(moved)
                 .allSatisfy(timer -> assertThat(timer.key().dueMillis()).isBetween(due, due + 1_000));
         assertThat(recalls(source)).contains("single", "twin");
-        if (LONG) {
+        if (Soak.isRunning()) {
             await().atMost(TIMEOUT).until(() -> target.ranges(TOPIC, 1).get(0).max() == 3);
             await().during(Duration.ofSeconds(5))
                     .atMost(TIMEOUT)

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A producer. Arguments: name servers, group, milliseconds between route polls, and where requests are to be signed an
  * access key and its secret. Order {@code send TOPIC FIRST COUNT}
  * sends that many numbered messages one after the other and answers how many were stored and the first failure; order
- * {@code brokers TOPIC} answers the names of the brokers that it would send to; order {@code slowest} answers how many
- * milliseconds the slowest send took since the last such order.
+ * {@code brokers TOPIC} answers the names of the brokers that it would send to.
  */
 public final class ProducerAgent {
     private ProducerAgent() {}
@@ -34,9 +33,6 @@ public final class ProducerAgent {
         Agent.serve(words -> {
             if (words.get(0).equals("brokers")) {
                 return producer.brokers(words.get(1));
-            }
-            if (words.get(0).equals("slowest")) {
-                return List.of(Long.toString(producer.slowestMillis()));
             }
             int first = Integer.parseInt(words.get(2));
             int count = Integer.parseInt(words.get(3));

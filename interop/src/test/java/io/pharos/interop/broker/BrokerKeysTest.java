@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.interop.peer.Release;
 import io.pharos.server.config.ConfigKey;
+import io.pharos.suite.internal.Tags;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -17,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The keys of a broker beside the fields of the original's own classes: all names are known, with the same defaults. */
+@Tag(Tags.INTEGRATION)
 class BrokerKeysTest {
     private static final List<String> CLASSES = List.of(
             "org.apache.rocketmq.common.BrokerConfig",

@@ -20,14 +20,17 @@ import io.pharos.interop.peer.Release;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions, timed messages and SQL filters with Apache RocketMQ's clients, tools and stores. */
+@Tag(Tags.INTEGRATION)
 class DeferredInteropTest {
     private static final String COMMIT = "COMMIT_MESSAGE";
     private static final String ROLLBACK = "ROLLBACK_MESSAGE";

@@ -15,15 +15,20 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker is killed while it delivers delayed messages. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class DelayKillTest {
     private static final int COUNT = 500;
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 20 : 1;
+    private static final int ROUNDS = Soak.count(1, 20);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test

@@ -16,6 +16,7 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +25,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The original's producers and consumers of both generations at one broker. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class DeliveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     /** The original writes offsets down each five seconds. */

@@ -21,6 +21,7 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.ReadLimits;
 import io.pharos.store.StoreSettings;
 import io.pharos.store.TagFilter;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,12 +32,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our store and broker and the original's go on with each other's folder, however the other ended. */
+@Tag(Tags.INTEGRATION)
 class FolderTakeoverTest {
     private static final Host HOST = Host.parse("127.0.0.1:10911");
     private static final int SEGMENT = 1 << 20;

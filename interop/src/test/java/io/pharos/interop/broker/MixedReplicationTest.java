@@ -2,7 +2,6 @@ package io.pharos.interop.broker;
 
 import static io.pharos.interop.broker.Checks.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
@@ -13,6 +12,8 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.broker.ConsumerOffsets;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -23,10 +24,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Masters and slaves of different kinds, and the migration from Apache RocketMQ through a Pharos slave. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class MixedReplicationTest {
     private static final int COUNT = 600;
     private static final Lab LAB = new Lab(MixedReplicationTest.class);
@@ -79,11 +83,18 @@ class MixedReplicationTest {
         return Checks.bodies(Checks.of(topic, receiver.consumed(consumer)));
     }
 
+    /** Release 5.5.0 polls the master's tables for the first time after a minute. */
+    static List<Broker.Kind> slaves() {
+        return List.of(Soak.isRunning() ? Broker.Kind.STOCK : Broker.Kind.OLD_STOCK);
+    }
+
+    static List<Broker.Kind> masters() {
+        return List.of(Soak.isRunning() ? Broker.Kind.OLD_STOCK : Broker.Kind.STOCK);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"STOCK", "OLD_STOCK"})
+    @MethodSource("slaves")
     void apacheSlaveCopiesAPharosMasterAndServesConsumersWithoutIt(Broker.Kind kind) {
-        // Release 5.5.0 polls the master's tables for the first time after a minute.
-        assumeTrue(kind == Broker.Kind.OLD_STOCK || Boolean.getBoolean("long.runs"), "a further combination");
         BrokerSpec group = group("ours-" + kind);
         Broker master = LAB.broker(group.as(Broker.Kind.PHAROS).with("brokerRole", "SYNC_MASTER"))
                 .awaitRegistered(NAME_SERVER);
@@ -114,9 +125,8 @@ class MixedReplicationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STOCK", "OLD_STOCK"})
+    @MethodSource("masters")
     void migrationThroughAPharosSlaveLosesNothing(Broker.Kind kind) throws IOException {
-        assumeTrue(kind == Broker.Kind.STOCK || Boolean.getBoolean("long.runs"), "a further combination");
         BrokerSpec group = group("theirs-" + kind);
         Broker master = LAB.broker(group.as(kind)).awaitRegistered(NAME_SERVER);
         String topic = topic(master);

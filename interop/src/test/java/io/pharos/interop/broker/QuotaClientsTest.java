@@ -23,16 +23,17 @@ import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Apache RocketMQ's clients under a topic's quota. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.SOAK)
 class QuotaClientsTest {
     private static final String TOPIC = "Throttled";
     private static final int MESSAGES = 120;

@@ -11,13 +11,17 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Producers of the original that wait for what a consumer replies. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class RequestReplyTest {
     private static final int WAIT_MILLIS = 5_000;
 

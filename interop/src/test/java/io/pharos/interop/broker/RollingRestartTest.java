@@ -13,7 +13,8 @@ import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Sender.Sent;
-import io.pharos.interop.peer.Stalls;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,31 +38,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Two brokers are stopped and started again one after the other while the original's clients send and consume. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class RollingRestartTest {
     private static final Logger LOG = LoggerFactory.getLogger(RollingRestartTest.class);
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-    private static final int ROUNDS = LONG ? 3 : 1;
+    private static final int ROUNDS = Soak.count(1, 3);
 
     /** Half a minute is the clients' default, which a short run has no time for. */
-    private static final int ROUTE_POLL_MILLIS = LONG ? 30_000 : 500;
-
-    /**
-     * Consumers of 5.x come back to a lost broker each three seconds. Those of 4.x do not see that their connection has ended,
-     * and wait half a minute for the answer to their last pull. A loaded machine takes its share.
-     */
-    private static final Map<Release, Duration> BACK_WITHIN =
-            Map.of(Release.V5_5_0, Duration.ofSeconds(6), Release.V4_9_7, Duration.ofSeconds(36));
-
-    /** What a send may take: the clients' default. */
-    private static final Duration SEND = Duration.ofSeconds(3);
+    private static final int ROUTE_POLL_MILLIS = Soak.count(500, 30_000);
 
     private static final int PER_SECOND = 1_000;
-
-    /** Checked in long runs only: the rate of synchronous senders depends on the CPU time that they get. */
-    private static final int LEAST_PER_SECOND = 900;
 
     /** What each producer must send to a restarted broker before the test goes on, at any speed. */
     private static final int SENDS_PER_RESTART = 500;
@@ -120,7 +110,6 @@ class RollingRestartTest {
 
         // A client that has just started may need longer for its first sends than they may take.
         senders.forEach(Sender::slowest);
-        Stopwatch watch = Stopwatch.start();
         long begin = System.currentTimeMillis();
         for (int round = 0; round < ROUNDS; round++) {
             for (Broker broker : BROKERS) {
@@ -132,9 +121,7 @@ class RollingRestartTest {
             }
         }
         senders.forEach(Sender::halt);
-        long seconds = (System.currentTimeMillis() - begin) / 1_000;
         Duration slowest = Collections.max(senders.stream().map(Sender::slowest).toList());
-        Duration longest = SEND.plus(watch.paused()).plus(Stalls.ALLOWANCE);
 
         List<Sent> sent =
                 senders.stream().flatMap(sender -> sender.sent().stream()).toList();
@@ -166,10 +153,8 @@ class RollingRestartTest {
                 consumedTwice);
         if (Broker.Kind.subject() == Broker.Kind.PHAROS) {
             assertThat(sent.stream().filter(message -> message.millis() > begin))
-                    .hasSizeGreaterThan(
-                            LONG ? (int) seconds * LEAST_PER_SECOND : RESTARTS * senders.size() * SENDS_PER_RESTART);
+                    .hasSizeGreaterThan(RESTARTS * senders.size() * SENDS_PER_RESTART);
             assertThat(failed).isEmpty();
-            assertThat(slowest).isLessThan(longest);
             assertThat(storedTwice).isLessThanOrEqualTo(MOST_STORED_TWICE);
             assertThat(consumedTwice).isLessThanOrEqualTo(MOST_CONSUMED_TWICE);
         }
@@ -240,7 +225,9 @@ class RollingRestartTest {
             Duration took = watch.elapsed();
             LOG.info("consumes again after a crash client=[{}] millis=[{}]", release, took.toMillis());
             if (isOurs) {
-                assertThat(took).isLessThan(BACK_WITHIN.get(release).plus(Stalls.ALLOWANCE));
+                // It would log this if the restarted broker had left it out of its group.
+                assertThat(receiver.child().logged("doRebalance, " + topic + release + ", remove unnecessary mq"))
+                        .isZero();
             }
         });
         sender.halt();

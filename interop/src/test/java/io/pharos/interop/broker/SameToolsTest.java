@@ -7,6 +7,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.Release;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -17,11 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The original's command line prints the same about a broker of ours as about one of the original that has been through the same. */
+@Tag(Tags.INTEGRATION)
 class SameToolsTest {
     /** System topics for transactions, timers and pop, which a Pharos broker does not list. */
     private static final Pattern LATER = Pattern.compile("\\b(RMQ_SYS_(ROCKSDB_)?TRANS_|rmq_sys_)");

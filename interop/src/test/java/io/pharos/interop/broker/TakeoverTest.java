@@ -3,6 +3,7 @@ package io.pharos.interop.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
@@ -14,7 +15,8 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
-import io.pharos.interop.peer.Stalls;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +26,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,20 +41,20 @@ import org.slf4j.LoggerFactory;
  * Two consumers of one group share eight queues under a hundred messages a second; one of them is lost. How long it takes
  * until the other one consumes all queues is said in the log.
  */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class TakeoverTest {
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverTest.class);
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-
-    /** The lock of a lost consumer ends 35 s after its last renewal; then the survivor rebalances. */
-    private static final int LOCK_EXPIRY_MILLIS = 37_000;
 
     private static final int QUEUES = 8;
     private static final int PER_SECOND = 100;
 
     /** What clients would write for a question that they do not know, or one about the group that nobody can be in. */
     private static final String ASKED_FOR_LIFE = "request type|group\\W+\\?";
+
+    private static final String NOTIFIED = "receive broker's notification";
 
     private static final Lab LAB = new Lab(TakeoverTest.class);
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
@@ -61,22 +66,22 @@ class TakeoverTest {
 
     /** What becomes of a consumer. */
     enum Loss {
-        KILLED(1_000, 5),
+        KILLED("DISCONNECTED", 5),
         /** It writes its offsets down when it goes, and what it is at comes twice. */
-        STOPPED(1_000, 1),
-        KILLED_WHILE_THE_BROKER_RESTARTS(15_000, 5),
+        STOPPED("UNREGISTERED", 1),
+        KILLED_WHILE_THE_BROKER_RESTARTS("", 5),
         /** It comes back while the other one has not written down yet what has piled up. */
-        FROZEN(12_000, 5 + 12),
-        CUT_OFF(12_000, 5 + 12);
+        FROZEN("SILENT", 5 + 12),
+        CUT_OFF("", 5 + 12);
 
-        /** How long a takeover may take, without what the other tests of a short build add. */
-        private final int millis;
+        /** Why the broker removes the consumer, if only one cause is possible. */
+        private final String cause;
 
         /** Consumers write offsets down each five seconds, and each owns half of the queues. */
         private final int mostDuplicates;
 
-        Loss(int millis, int unwrittenSeconds) {
-            this.millis = millis;
+        Loss(String cause, int unwrittenSeconds) {
+            this.cause = cause;
             this.mostDuplicates = PER_SECOND / 2 * unwrittenSeconds;
         }
 
@@ -97,26 +102,30 @@ class TakeoverTest {
         ISLAND.ifPresent(Island::close);
     }
 
+    static Stream<Arguments> losses() {
+        Stream<Arguments> usual = Stream.of(
+                arguments(Loss.KILLED, Release.V5_5_0, "concurrently"),
+                arguments(Loss.STOPPED, Release.V5_5_0, "orderly"),
+                arguments(Loss.KILLED_WHILE_THE_BROKER_RESTARTS, Release.V5_5_0, "concurrently"),
+                arguments(Loss.FROZEN, Release.V5_5_0, "concurrently"));
+        Stream<Arguments> further = Stream.of(
+                arguments(Loss.KILLED, Release.V5_5_0, "orderly"),
+                arguments(Loss.KILLED, Release.V4_9_7, "concurrently"),
+                arguments(Loss.KILLED, Release.V4_9_7, "orderly"),
+                arguments(Loss.STOPPED, Release.V5_5_0, "concurrently"),
+                arguments(Loss.STOPPED, Release.V4_9_7, "concurrently"),
+                arguments(Loss.FROZEN, Release.V4_9_7, "orderly"),
+                arguments(Loss.CUT_OFF, Release.V5_5_0, "concurrently"),
+                arguments(Loss.CUT_OFF, Release.V4_9_7, "orderly"));
+        return Soak.isRunning() ? Stream.concat(usual, further) : usual;
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "KILLED, V5_5_0, concurrently, false",
-        "KILLED, V5_5_0, orderly, true",
-        "KILLED, V4_9_7, concurrently, true",
-        "KILLED, V4_9_7, orderly, true",
-        "STOPPED, V5_5_0, concurrently, true",
-        "STOPPED, V5_5_0, orderly, false",
-        "STOPPED, V4_9_7, concurrently, true",
-        "KILLED_WHILE_THE_BROKER_RESTARTS, V5_5_0, concurrently, false",
-        "FROZEN, V5_5_0, concurrently, false",
-        "FROZEN, V4_9_7, orderly, true",
-        "CUT_OFF, V5_5_0, concurrently, true",
-        "CUT_OFF, V4_9_7, orderly, true"
-    })
-    void theSurvivorSoonConsumesAllQueuesAndNothingIsLost(Loss loss, Release release, String way, boolean rare) {
+    @MethodSource("losses")
+    void theSurvivorConsumesAllQueuesAndNothingIsLost(Loss loss, Release release, String way) {
         boolean ours = Broker.Kind.subject() == Broker.Kind.PHAROS;
         assumeTrue(loss != Loss.CUT_OFF || ISLAND.isPresent(), "no network namespaces here");
-        assumeTrue(ours || LONG || !loss.isSilent(), "the original takes minutes");
-        assumeTrue(LONG || !rare, "for long runs");
+        assumeTrue(ours || Soak.isRunning() || !loss.isSilent(), "the original takes minutes");
         String topic = loss + "-" + release + "-" + way;
         ADMIN.topic(SERVER.address(), topic, QUEUES);
         Receiver victim = loss == Loss.CUT_OFF
@@ -130,6 +139,7 @@ class TakeoverTest {
         sender.stream(topic, PER_SECOND, 1, 0);
         awaitShared(victim, survivor);
 
+        long notices = survivor.child().logged(NOTIFIED);
         Stopwatch watch = Stopwatch.start();
         long start = System.currentTimeMillis();
         lose(victim, loss);
@@ -138,6 +148,12 @@ class TakeoverTest {
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> queuesSince(survivor, "survivor", start).size() == QUEUES);
         long took = millisUntilAllQueues(survivor, start) - watch.paused().toMillis();
+        if (ours && !loss.cause.isEmpty()) {
+            await("the removal")
+                    .until(() ->
+                            BROKER.child().logged("consumer left group=." + topic + ".* cause=." + loss.cause) > 0);
+            await("the notification").until(() -> survivor.child().logged(NOTIFIED) > notices);
+        }
         if (loss.isSilent()) {
             comeBack(victim, loss);
             awaitShared(victim, survivor);
@@ -165,10 +181,6 @@ class TakeoverTest {
             Checks.assertInOrder(survivor.consumed("survivor"));
         }
         assertThat(duplicates).isLessThanOrEqualTo(loss.mostDuplicates);
-        if (ours) {
-            int limit = way.equals("orderly") && loss != Loss.STOPPED ? LOCK_EXPIRY_MILLIS : loss.millis;
-            assertThat(took).isLessThanOrEqualTo(limit + Stalls.ALLOWANCE.toMillis());
-        }
         victim.close();
         survivor.close();
         sender.close();

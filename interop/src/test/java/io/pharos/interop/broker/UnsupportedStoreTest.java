@@ -8,6 +8,7 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pharos meets a store in which Apache RocketMQ 5.5.0 has left topics and messages that only it can deliver. */
+@Tag(Tags.INTEGRATION)
 class UnsupportedStoreTest {
     private static final String HALF =
             "TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002CHECK_IMMUNITY_TIME_IN_SECONDS\u00013600\u0002";

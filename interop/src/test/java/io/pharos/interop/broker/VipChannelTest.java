@@ -10,13 +10,16 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that send, and ask who is in their group, two ports below the broker's: old ones and the dashboard do so by default. */
+@Tag(Tags.INTEGRATION)
 class VipChannelTest {
     private static final int COUNT = 50;
     private static final Lab LAB = new Lab(VipChannelTest.class, "-Dcom.rocketmq.sendMessageWithVIPChannel=true");

@@ -25,6 +25,7 @@ import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,16 +41,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The Pharos client with Apache's clients and tools, on each kind of broker. Apache's brokers use Apache's name server. */
+@Tag(Tags.INTEGRATION)
 @ParameterizedClass
-@MethodSource("kinds")
+@EnumSource(Broker.Kind.class)
 class ClientCompatibilityTest {
     private static Lab lab;
     private static String nameServer;
@@ -63,12 +66,6 @@ class ClientCompatibilityTest {
     private PharosClient client;
     private Producer producer;
     private final Collection<String> seen = new ConcurrentLinkedQueue<>();
-
-    static List<Broker.Kind> kinds() {
-        return Boolean.getBoolean("long.runs")
-                ? List.of(Broker.Kind.values())
-                : List.of(Broker.Kind.STOCK, Broker.Kind.PHAROS);
-    }
 
     @BeforeParameterizedClassInvocation
     static void start(Broker.Kind kind) {

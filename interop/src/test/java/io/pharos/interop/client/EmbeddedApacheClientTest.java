@@ -2,6 +2,7 @@ package io.pharos.interop.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -18,23 +19,32 @@ import io.pharos.client.PharosClient;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.Producer;
 import io.pharos.junit.PharosExtension;
+import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.spring.autoconfigure.RocketMQAutoConfiguration;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 /** Apache's client and Spring in the JVM of a test with {@code pharos-junit}, as applications use them. */
+@Tag(Tags.INTEGRATION)
 class EmbeddedApacheClientTest {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -108,13 +118,43 @@ class EmbeddedApacheClientTest {
         List<Message> batch = List.of(message("Once", "b"), message("Once", "c"));
 
         List<SendResult> first = List.of(apache.send(single), apache.send(batch));
-        List<SendResult> second = List.of(apache.send(single), apache.send(batch));
+        List<SendResult> second = List.of(
+                apache.send(single, first.get(0).getMessageQueue()),
+                apache.send(batch, first.get(1).getMessageQueue()));
 
         for (int i = 0; i < first.size(); i++) {
             assertThat(second.get(i)).usingRecursiveComparison().isEqualTo(first.get(i));
         }
-        single.setBody("another".getBytes(UTF_8));
-        assertThatThrownBy(() -> apache.send(single)).hasMessageContaining("create a new message object");
+        MessageQueue other = new MessageQueue(first.get(0).getMessageQueue());
+        other.setQueueId((other.getQueueId() + 1) % 4);
+        assertThatThrownBy(() -> apache.send(single, other)).hasMessageContaining("create a new message object");
+
+        Message large = message("Once", "x".repeat(9_000));
+        assertThat(apache.send(List.of(large)).getOffsetMsgId())
+                .isEqualTo(apache.send(large).getOffsetMsgId());
+    }
+
+    @Test
+    void messageThatApachesListenerRequeuesArrivesAgain() throws Exception {
+        PHAROS.withTopic("Requeued", 1, Map.of("dedup.window", "10m"));
+        apache.send(message("Requeued", "a"));
+        AtomicInteger deliveries = new AtomicInteger();
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("requeuing");
+        consumer.setNamesrvAddr(PHAROS.nameServer());
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe("Requeued", "*");
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            if (deliveries.incrementAndGet() < 3) {
+                assertThatCode(() -> apache.send(messages.get(0))).doesNotThrowAnyException();
+            }
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.start();
+        try {
+            await().until(() -> deliveries.get() == 3);
+        } finally {
+            consumer.shutdown();
+        }
     }
 
     @Test

@@ -9,14 +9,17 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example in a JVM that has only the client's own dependencies. */
+@Tag(Tags.INTEGRATION)
 class ExamplesTest {
     @TempDir
     Path directory;

@@ -10,6 +10,7 @@ import io.pharos.protocol.route.DataVersionCodec;
 import io.pharos.protocol.route.JsonDialect;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.protocol.route.TopicList;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -19,12 +20,14 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.body.GetBrokerMemberGroupResponseBody;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.jspecify.annotations.Nullable;
 
 /** The smaller bodies, each beside the original's class of the same name. */
+@Tag(Tags.SCALED)
 class AnswerBodyProperties {
 
     @Property(tries = 150)

@@ -8,11 +8,13 @@ import io.pharos.protocol.namesrv.GetKvConfig;
 import io.pharos.protocol.namesrv.QueryDataVersion;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.namesrv.WipeWritePermission;
+import io.pharos.suite.internal.Tags;
 import java.util.function.Function;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
@@ -24,6 +26,7 @@ import org.apache.rocketmq.remoting.protocol.header.namesrv.WipeWritePermOfBroke
 import org.jspecify.annotations.Nullable;
 
 /** The fields of answers, each record beside the original's header class. */
+@Tag(Tags.SCALED)
 class AnswerFieldProperties {
 
     @Property(tries = 100)

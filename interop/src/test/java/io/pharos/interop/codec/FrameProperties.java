@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Language;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,11 +15,13 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Command} and the original's {@link RemotingCommand}, in both header forms and both directions. */
+@Tag(Tags.SCALED)
 class FrameProperties {
 
     @Property(tries = 300)

@@ -12,6 +12,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.ResetOffsets;
 import io.pharos.protocol.broker.TopicStats;
 import io.pharos.protocol.route.DataVersion;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.DoubleRange;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
@@ -34,6 +36,7 @@ import org.apache.rocketmq.remoting.protocol.body.QueryCorrectionOffsetBody;
 import org.apache.rocketmq.remoting.protocol.body.ResetOffsetBody;
 
 /** The bodies about offsets and queues: the original reads ours, and what it writes of that is what we wrote. */
+@Tag(Tags.SCALED)
 class OffsetBodiesAgreementTest {
 
     @Property(tries = 150)

@@ -9,6 +9,7 @@ import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.RegistrationDecoder;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.LongRange;
 import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.common.UtilAll;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@link RegistrationCodec} with {@link Registration}, and the original's {@link RegisterBrokerBody} and, for peers
  * before 3.0.11, {@link TopicConfigSerializeWrapper}.
  */
+@Tag(Tags.SCALED)
 class RegistrationProperties {
     private static final MQVersion.Version V4 = MQVersion.Version.V4_9_7;
     private static final MQVersion.Version V5 = MQVersion.Version.V5_5_0;

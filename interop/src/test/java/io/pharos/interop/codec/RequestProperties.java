@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.namesrv.NameServerRequests;
+import io.pharos.suite.internal.Tags;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.Tuple.Tuple2;
 import org.apache.rocketmq.common.MixAll;
@@ -20,6 +22,7 @@ import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 
 /** The fields of {@link NameServerRequests}, each request beside the original's header class: {@link RequestPair}. */
+@Tag(Tags.SCALED)
 class RequestProperties {
 
     @Property(tries = 300)

@@ -7,6 +7,7 @@ import io.pharos.protocol.route.JsonDialect;
 import io.pharos.protocol.route.QueueMapping;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
+import io.pharos.suite.internal.Tags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,13 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 import org.apache.rocketmq.remoting.protocol.statictopic.TopicQueueMappingInfo;
 
 /** {@link RouteCodec} with {@link TopicRoute}, and the original's {@link TopicRouteData}, in both dialects. */
+@Tag(Tags.SCALED)
 class RouteBodyProperties {
 
     @Property(tries = 150)

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.pharos.broker.filter.internal.InvalidFilterException;
 import io.pharos.broker.filter.internal.SqlFilter;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -14,11 +16,13 @@ import org.apache.rocketmq.filter.expression.BooleanExpression;
 import org.apache.rocketmq.filter.expression.EvaluationContext;
 import org.apache.rocketmq.filter.expression.MQFilterException;
 import org.apache.rocketmq.filter.parser.SelectorParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares our filters with Apache RocketMQ 5.5.0's parser and evaluator on generated input. */
+@Tag(Tags.SCALED)
 class SqlFilterAgreementTest {
-    private static final int EXPRESSIONS = Boolean.getBoolean("long.runs") ? 500_000 : 10_000;
+    private static final int EXPRESSIONS = Soak.count(10_000, 500_000);
     private static final String[] NAMES = {"a", "b", "A", "TAGS", "$x_1", "inner"};
     private static final String[] NUMBERS =
             "0 1 2 7L 10 -1 +2 -2147483648 2147483647 2147483648 9223372036854775807 1.5 2. .5 1e1 25E-1 -1.5"
@@ -31,7 +35,7 @@ class SqlFilterAgreementTest {
             "(|)|,|'|;|!=|=|NOT|AND|IS|NULL|IN|LIKE|-|+|*|0L|01|0x1|1e999|9223372036854775808|/* c */|/*|-- c\n|--|a|a.b|\t|"
                     .split("\\|", -1);
 
-    private final Random random = new Random(92);
+    private final Random random = new Random(Soak.seed());
 
     private record Context(Map<String, Object> keyValues) implements EvaluationContext {
         @Override

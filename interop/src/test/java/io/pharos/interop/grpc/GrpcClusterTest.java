@@ -15,6 +15,7 @@ import io.pharos.interop.peer.LiteClient;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +26,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The released gRPC clients, Apache RocketMQ's pop consumer and its proxy against two brokers. */
+@Tag(Tags.INTEGRATION)
 class GrpcClusterTest extends GrpcClientCases {
     @Override
     Cluster startCluster() {
@@ -68,7 +70,6 @@ class GrpcClusterTest extends GrpcClientCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void liteTopicsAreShownByMqadmin() {
         String topic = liteParent("LiteShown");
         String group = liteGroup("lite-shown", topic, "Shared");
@@ -132,7 +133,6 @@ class GrpcClusterTest extends GrpcClientCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void apacheRocketMqsProxyServesGrpcClients() throws Exception {
         String topic = topic("Proxied");
         String simple = group("proxied-simple", false);

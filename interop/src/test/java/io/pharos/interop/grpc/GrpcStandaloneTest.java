@@ -8,12 +8,17 @@ import io.pharos.client.message.Message;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.Standalone;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The released gRPC clients and the examples against {@code pharos standalone}. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class GrpcStandaloneTest extends GrpcClientCases {
     @Override
     Cluster startCluster() {
@@ -25,7 +30,7 @@ class GrpcStandaloneTest extends GrpcClientCases {
     /** {@link GrpcClusterTest} runs the same cases. */
     @Override
     List<String> languages() {
-        return Boolean.getBoolean("long.runs") ? super.languages() : List.of();
+        return Soak.isRunning() ? super.languages() : List.of();
     }
 
     @Test

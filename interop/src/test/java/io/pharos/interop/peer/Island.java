@@ -1,19 +1,17 @@
 package io.pharos.interop.peer;
 
+import io.pharos.suite.internal.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A host of its own, as far as the network is concerned: a network namespace of Linux, tied to this host by a cable that
  * can be cut. What is cut says no farewell: neither side hears of the other.
  */
 public final class Island implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Island.class);
     /** Of networks of four addresses each below 10.213.0.0. */
     private static final int NETWORKS = 16_384;
 
@@ -63,9 +61,8 @@ public final class Island implements AutoCloseable {
             island.mend();
             return Optional.of(island);
         } catch (RuntimeException refused) {
-            LOG.warn(
-                    "NOT TESTED: what happens to a host that is cut off; this machine allows no network namespace",
-                    refused);
+            Prerequisites.reportMissing(
+                    "a host that is cut off", "no network namespace is allowed: " + refused.getMessage());
             return Optional.empty();
         }
     }

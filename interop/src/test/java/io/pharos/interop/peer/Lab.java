@@ -120,6 +120,19 @@ public final class Lab implements AutoCloseable {
         return keep(child, child::close);
     }
 
+    /** Starts an application from its executable jar. */
+    public ChildJvm springBoot(Path jar, List<String> arguments) {
+        ChildJvm child = ChildJvm.start(
+                new ChildJvm.Launch(
+                        home("spring-boot"),
+                        jar.toString(),
+                        List.of("-Xmx256m"),
+                        "org.springframework.boot.loader.launch.JarLauncher",
+                        arguments),
+                true);
+        return keep(child, child::close);
+    }
+
     /** Starts a steady load on a topic. */
     public Workload workload(Release release, String nameServers, String topic, int routeRefreshMillis) {
         ChildJvm child = agent(

@@ -67,13 +67,18 @@ public final class PopPeers {
 
     /** Starts Apache RocketMQ's proxy for the lab's cluster, and returns its gRPC endpoint. */
     public String proxy(String nameServer) throws IOException {
+        return proxy(nameServer, "");
+    }
+
+    /** The same with further members of its JSON file, each followed by a comma. */
+    public String proxy(String nameServer, String members) throws IOException {
         Path home = lab.home("proxy");
         int port = TestPorts.reserve();
-        Path config =
-                Files.writeString(home.resolve("proxy.json"), """
-                {"rocketMQClusterName": "lab", "namesrvAddr": "%s", "grpcServerPort": %d, "remotingListenPort": %d,
+        Path config = Files.writeString(
+                home.resolve("proxy.json"), """
+                {%s "rocketMQClusterName": "lab", "namesrvAddr": "%s", "grpcServerPort": %d, "remotingListenPort": %d,
                  "localServeAddr": "127.0.0.1", "enableTopicMessageTypeCheck": false}
-                """.formatted(nameServer, port, TestPorts.reserve()));
+                """.formatted(members, nameServer, port, TestPorts.reserve()));
         ChildJvm child = ChildJvm.start(
                 new ChildJvm.Launch(
                         home,

@@ -1,53 +1,55 @@
 package io.pharos.interop.peer;
 
+import io.pharos.suite.internal.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The last release without feature levels, built from the git history and cached under {@code target}. */
-public final class PreviousBuild {
-    private static final Logger LOG = LoggerFactory.getLogger(PreviousBuild.class);
-    private static final String COMMIT = "e28083e";
-    private static final Path ROOT = Path.of("target", "previous-" + COMMIT).toAbsolutePath();
-    private static final Path LOG_FILE = ROOT.resolve("build.log");
+/** An earlier release, built from the git history and cached under {@code target}. */
+public enum PreviousBuild {
+    LAST_RELEASE("8c6aa135"),
+    WITHOUT_FEATURE_LEVELS("e28083e");
+
     private static final String MAVEN = "mvn -B -ntp -Punchecked -Dmaven.test.skip -pl app -am package";
 
-    private PreviousBuild() {}
+    private final String commit;
 
-    /** Its class path; empty without the history. The first call builds it. */
-    public static Optional<String> classpath() throws IOException, InterruptedException {
-        Path built = ROOT.resolve("built");
+    PreviousBuild(String commit) {
+        this.commit = commit;
+    }
+
+    /** Returns its class path. The first call builds it, so only a test that runs alone may call this. */
+    public String classpath() throws IOException, InterruptedException {
+        Path root = Path.of("target", "previous-" + commit).toAbsolutePath();
+        Path built = root.resolve("built");
         if (!Files.exists(built)) {
-            Files.createDirectories(ROOT);
-            if (!succeeds("git -C ../../.. archive -o \"$PWD/source.tar\" " + COMMIT)) {
-                LOG.warn("NOT TESTED: upgrades from the previous release; the git history lacks commit {}", COMMIT);
-                return Optional.empty();
-            }
-            if (!succeeds("tar xf source.tar && (" + MAVEN + " --offline || " + MAVEN + ")")) {
-                throw new IOException("the previous release was not built; see " + LOG_FILE);
+            Files.createDirectories(root);
+            Prerequisites.require(
+                    succeeds(root, "git -C ../../.. archive -o \"$PWD/source.tar\" " + commit),
+                    "the upgrade from an earlier release",
+                    "the git history lacks commit " + commit);
+            if (!succeeds(root, "tar xf source.tar && (" + MAVEN + " --offline || " + MAVEN + ")")) {
+                throw new IOException("the release was not built; see " + root.resolve("build.log"));
             }
             Files.createFile(built);
         }
-        try (Stream<Path> files = Files.list(ROOT.resolve("app/target/pharos/lib"))) {
-            return Optional.of(files.map(Path::toString)
+        try (Stream<Path> files = Files.list(root.resolve("app/target/pharos/lib"))) {
+            return files.map(Path::toString)
                     .filter(file -> file.endsWith(".jar"))
                     .sorted()
-                    .collect(Collectors.joining(File.pathSeparator)));
+                    .collect(Collectors.joining(File.pathSeparator));
         }
     }
 
-    private static boolean succeeds(String command) throws IOException, InterruptedException {
+    private static boolean succeeds(Path root, String command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
-                .directory(ROOT.toFile())
+                .directory(root.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(LOG_FILE.toFile());
+                .redirectOutput(root.resolve("build.log").toFile());
         builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (given, added) -> given + " " + added);
         Process process = builder.start();
         try {

@@ -1,5 +1,6 @@
 package io.pharos.interop.peer;
 
+import io.pharos.suite.internal.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,9 +34,9 @@ public enum Release {
         this.number = number;
     }
 
-    /** The releases for a case that only repeats itself with the older one: both in the long run, otherwise the newer. */
+    /** The releases for a case that only repeats itself with the older one: both in a soak run, otherwise the newer. */
     public static List<Release> ofThisRun() {
-        return Boolean.getBoolean("long.runs") ? List.of(values()) : List.of(V5_5_0);
+        return Soak.isRunning() ? List.of(values()) : List.of(V5_5_0);
     }
 
     /** JVM options for its servers, clients and tools. */

@@ -1,6 +1,5 @@
 package io.pharos.interop.peer;
 
-import java.time.Duration;
 import java.util.List;
 
 /** The original's producer in a process of its own. */
@@ -28,12 +27,6 @@ public final class StockProducer implements AutoCloseable {
         List<String> words = List.of("send", topic, Integer.toString(first), Integer.toString(count));
         List<String> answer = agent.order(SECONDS, words);
         return new Sent(Integer.parseInt(answer.get(0)), answer.get(1));
-    }
-
-    /** How long the slowest send took since the last call. */
-    public Duration slowest() {
-        return Duration.ofMillis(
-                Long.parseLong(agent.order(SECONDS, List.of("slowest")).get(0)));
     }
 
     /** The names of the brokers that it would send a topic's messages to, by the route that it has. */

@@ -1,17 +1,15 @@
 package io.pharos.interop.peer;
 
+import io.pharos.suite.internal.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Hosts in network namespaces on one bridge, which this host is connected to as well. Hosts count from 0. */
 public final class Subnet implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Subnet.class);
     private static final String NOBODY = "02:00:00:00:00:01";
 
     private final int number;
@@ -34,9 +32,8 @@ public final class Subnet implements AutoCloseable {
             return Optional.of(subnet);
         } catch (RuntimeException refused) {
             subnet.close();
-            LOG.warn(
-                    "NOT TESTED: failover after a network partition; this machine allows no network namespace",
-                    refused);
+            Prerequisites.reportMissing(
+                    "network partitions", "no network namespace is allowed: " + refused.getMessage());
             return Optional.empty();
         }
     }
@@ -76,6 +73,11 @@ public final class Subnet implements AutoCloseable {
     /** All addresses, as a CIDR range. */
     public String range() {
         return network() + "0/24";
+    }
+
+    /** The address at which the hosts reach the test. */
+    public String ownAddress() {
+        return network() + 1;
     }
 
     public String address(int host) {

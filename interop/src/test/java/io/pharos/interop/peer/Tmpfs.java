@@ -1,17 +1,15 @@
 package io.pharos.interop.peer;
 
+import io.pharos.suite.internal.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A disk in memory whose size can change while it is in use. */
 public final class Tmpfs implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Tmpfs.class);
     private static final long DEFAULT_BYTES = 4L << 30;
 
     private final Path directory;
@@ -26,7 +24,7 @@ public final class Tmpfs implements AutoCloseable {
             ChildJvm.run("mount", "-t", "tmpfs", "-o", "size=" + DEFAULT_BYTES, "tmpfs", directory.toString());
             return Optional.of(new Tmpfs(directory));
         } catch (RuntimeException refused) {
-            LOG.warn("NOT TESTED: replicas with full disks; this machine allows no mounts", refused);
+            Prerequisites.reportMissing("replicas with full disks", "no mount is allowed: " + refused.getMessage());
             return Optional.empty();
         }
     }

@@ -11,6 +11,8 @@ import java.util.Map;
 
 /** The Pharos client that the loads share. */
 final class Clients implements AutoCloseable {
+    static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
+
     final Cluster cluster;
     final PharosClient client;
     final Producer producer;
@@ -21,7 +23,7 @@ final class Clients implements AutoCloseable {
     Clients(Cluster cluster) {
         this.cluster = cluster;
         client = PharosClient.connect(cluster.nameServers);
-        producer = client.producer().sendTimeout(Duration.ofSeconds(60)).start();
+        producer = client.producer().sendTimeout(SEND_TIMEOUT).start();
     }
 
     /** Creates a topic and a group of the same name, and returns a consumer of both. */

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.replica.Cluster.Machine;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +25,11 @@ import org.slf4j.LoggerFactory;
  * <p>{@code -Dseed=N} repeats the faults of a run, {@code -Dfaults=N} sets their number, and {@code -Donly=REGEX} selects
  * them by name. The servers' logs stay in {@code target/lab/ClusterFaultTest}.
  */
+@Tag(Tags.SCALED)
+@Tag(Tags.CLUSTER)
 class ClusterFaultTest {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFaultTest.class);
-    private static final boolean LONG = Boolean.getBoolean("long.runs");
-    private static final int ROUNDS = Integer.getInteger("faults", LONG ? 200 : 4);
-    private static final long SEED = Long.getLong("seed", LONG ? new Random().nextLong() : 1);
+    private static final long SEED = Soak.seed();
 
     /** A later fault can hide a difference, because a replica then copies its master's state. */
     private static final int ROUNDS_PER_CHECK = Integer.getInteger("faultsPerCheck", 4);
@@ -52,24 +54,26 @@ class ClusterFaultTest {
             .flatMap(Stream::of)
             .toList();
 
-    /** Every run starts with these. */
-    private static final List<Fault> FIRST = List.of(FullDisk.CROWD_SLAVE_DISK, LostFiles.LOSE_MASTER_DISK);
-
     @TempDir
     private Path directory;
 
     @Test
-    void nothingAcknowledgedIsLostAndReplicasAgree() throws Exception {
-        runFaults(false, ROUNDS);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void withASecondTier() throws Exception {
-        runFaults(true, Integer.getInteger("faults", 2 * TIER_FAULTS.size()));
+        runFaults(true, TIER_FAULTS);
     }
 
-    private void runFaults(boolean tiered, int rounds) throws Exception {
+    /** An ordinary run leaves out the faults that {@link #withASecondTier} has. */
+    @Test
+    void withLocalDisksOnly() throws Exception {
+        runFaults(
+                false,
+                FAULTS.stream()
+                        .filter(fault -> Soak.isRunning() || !TIER_FAULTS.contains(fault))
+                        .toList());
+    }
+
+    private void runFaults(boolean tiered, List<Fault> faults) throws Exception {
+        int rounds = Integer.getInteger("faults", Soak.count(1, 3) * faults.size());
         LOG.info("starting seed=[{}] faults=[{}] tiered=[{}]", SEED, rounds, tiered);
         Random random = new Random(SEED);
         List<Fault> done = new ArrayList<>();
@@ -81,7 +85,7 @@ class ClusterFaultTest {
             }
             try (Traffic traffic = new Traffic(cluster)) {
                 traffic.betweenFaults(cluster.awaitRepaired());
-                for (Fault fault : schedule(tiered ? TIER_FAULTS : FAULTS, rounds, cluster, random)) {
+                for (Fault fault : schedule(faults, rounds, cluster, random)) {
                     done.add(fault);
                     run(
                             fault,
@@ -124,9 +128,6 @@ class ClusterFaultTest {
         while (schedule.size() < rounds) {
             List<Fault> shuffled = new ArrayList<>(possible);
             Collections.shuffle(shuffled, random);
-            if (schedule.isEmpty()) {
-                FIRST.stream().filter(shuffled::remove).forEach(schedule::add);
-            }
             schedule.addAll(shuffled);
         }
         return schedule.subList(0, rounds);

@@ -1,38 +1,41 @@
 package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.admin.internal.cluster.Topology;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PreviousBuild;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Follows restart.md with three machines and two groups of real processes, under load. Each machine has a loopback address. */
-@EnabledIfSystemProperty(named = "long.runs", matches = "true")
+@Tag(Tags.CLUSTER)
+@Tag(Tags.SCALED)
 class ClusterRestartTest {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestartTest.class);
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
     private static final int MACHINES = 3;
+    private static final int REPLACED = Soak.count(1, MACHINES);
 
     @TempDir
     private Path folder;
@@ -43,6 +46,7 @@ class ClusterRestartTest {
     private final Map<String, List<String>> brokers = Map.of("broker-a", addresses(), "broker-b", addresses());
     private final Map<String, List<String>> grpc = Map.of("broker-a", addresses(), "broker-b", addresses());
     private final Map<String, Server> servers = new HashMap<>();
+    private final List<String> restarted = new ArrayList<>();
     private final Inspector inspector = Inspector.withShortTimeout(String.join(";", nameServers.subList(0, MACHINES)));
 
     @AfterEach
@@ -52,6 +56,7 @@ class ClusterRestartTest {
     }
 
     @Test
+    @Tag(Tags.SOAK)
     void restartWithOnlyOurClients() throws Exception {
         startCluster(Lab.ownClasspath());
         try (MixedLoad load = new MixedLoad(inspector, String.join(";", nameServers.subList(0, MACHINES)))) {
@@ -61,23 +66,25 @@ class ClusterRestartTest {
     }
 
     @Test
-    void upgradeAndThenReplaceEveryMachine() throws Exception {
-        Optional<String> previous = PreviousBuild.classpath();
-        assumeThat(previous).isPresent();
-        startCluster(previous.orElseThrow());
+    void upgradeFromTheLastReleaseAndThenReplaceMachines() throws Exception {
+        startCluster(PreviousBuild.LAST_RELEASE.classpath());
         // Clients know the future addresses too, as they would through a DNS name.
         String all = String.join(";", nameServers);
         try (MixedLoad load = new MixedLoad(inspector, all)) {
             load.addApacheClients(lab, all, String.join(";", grpc.get("broker-a")));
             restart(load, "ours and Apache's");
-            assertThat(run(0, "cluster")).doesNotContain("unknown/1");
-            for (int old = 0; old < MACHINES; old++) {
+            assertThat(restarted).containsExactlyInAnyOrderElementsOf(servers.keySet());
+            for (int old = 0; old < REPLACED; old++) {
                 replace(old);
                 LOG.info("machine replaced number=[{}] sends=[{}] failures=[{}]", old, load.sends(), load.failures());
             }
-            assertThat(run(MACHINES, "cluster")).doesNotContain(host(0) + ":", host(1) + ":", host(2) + ":", "DOWN");
+            assertThat(run(REPLACED, "cluster"))
+                    .doesNotContain("DOWN")
+                    .doesNotContain(IntStream.range(0, REPLACED)
+                            .mapToObj(old -> host(old) + ":")
+                            .toList());
             load.verify(GROUPS.stream()
-                    .map(group -> brokers.get(group).get(2 * MACHINES - 1))
+                    .map(group -> brokers.get(group).get(MACHINES + REPLACED - 1))
                     .toList());
         }
     }
@@ -85,7 +92,10 @@ class ClusterRestartTest {
     private void restart(MixedLoad load, String clients) throws Exception {
         var unused = load.longestSend();
         long start = System.nanoTime();
-        run(0, "restart", (role, address) -> servers.get(address).switchTo(Lab.ownClasspath()));
+        run(0, "restart", (role, address) -> {
+            servers.get(address).switchTo(Lab.ownClasspath());
+            restarted.add(address);
+        });
         LOG.info(
                 "cluster restarted clients=[{}] seconds=[{}] longestSendMillis=[{}] sends=[{}] failures=[{}]",
                 clients,

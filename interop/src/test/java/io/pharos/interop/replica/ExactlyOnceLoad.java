@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
@@ -28,26 +30,33 @@ final class ExactlyOnceLoad extends SteppedLoad {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Random random = new Random(1);
 
-    /** Retention has deleted the messages of earlier steps, so they are not repeated. */
-    private volatile long firstRetained = 1;
+    /** The steps whose keys may be repeated, with their start times. */
+    private final NavigableMap<Long, Long> repeatable = new ConcurrentSkipListMap<>();
 
-    private volatile long lastStep;
+    private final Duration maxRepeatAge;
 
     ExactlyOnceLoad(Clients clients) {
         super(Duration.ofMillis(50));
         this.clients = clients;
-        clients.cluster.inspector.createTopic(TOPIC, Map.of(Deduplication.WINDOW_ATTRIBUTE, "24h"));
+        // With a tier, a long window would keep the whole log on the local disks.
+        Duration window = clients.cluster.bucket().isPresent() ? Duration.ofSeconds(80) : Duration.ofHours(24);
+        maxRepeatAge = window.minus(Clients.SEND_TIMEOUT);
+        clients.cluster.inspector.createTopic(TOPIC, Map.of(Deduplication.WINDOW_ATTRIBUTE, window.toSeconds() + "s"));
     }
 
     @Override
     void step(long number) {
-        lastStep = number;
+        long now = System.nanoTime();
+        repeatable.put(number, now);
+        while (now - repeatable.firstEntry().getValue() > maxRepeatAge.toNanos()) {
+            repeatable.pollFirstEntry();
+        }
         List<CompletableFuture<?>> sends = new ArrayList<>();
         for (int i = 0; i < BURST; i++) {
             sends.add(send(number + "-plain-" + i, false));
         }
         sends.add(send(number + "-keyed", true));
-        sends.add(send(random.nextLong(firstRetained, number + 1) + "-keyed", true));
+        sends.add(send(random.nextLong(repeatable.firstKey(), number + 1) + "-keyed", true));
         CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new)).join();
     }
 
@@ -71,6 +80,6 @@ final class ExactlyOnceLoad extends SteppedLoad {
     public void beforeRetention(Machine master) {
         assertStored(master);
         acknowledged.clear();
-        firstRetained = lastStep + 1;
+        repeatable.clear();
     }
 }

@@ -9,6 +9,7 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.route.ClusterInfo;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,10 +21,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers know each other only by name, and one machine returns under its name with another address, as a pod does. */
+@Tag(Tags.INTEGRATION)
 class HostNamesTest {
     @TempDir
     private Path folder;

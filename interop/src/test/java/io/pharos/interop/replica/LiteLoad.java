@@ -8,6 +8,7 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.suite.internal.Soak;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,13 +17,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Lite topics with Apache RocketMQ's gRPC client for Java: a push consumer, and in long runs a simple consumer too. */
+/** Lite topics with Apache RocketMQ's gRPC client for Java: a push consumer, and in soak runs a simple consumer too. */
 final class LiteLoad extends SteppedLoad {
     private static final String TOPIC = "lite";
     private static final String PUSH = "lite-push";
     private static final String SIMPLE = "lite-simple";
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
-    private static final List<String> GROUPS = Boolean.getBoolean("long.runs") ? List.of(PUSH, SIMPLE) : List.of(PUSH);
+    private static final List<String> GROUPS = Soak.isRunning() ? List.of(PUSH, SIMPLE) : List.of(PUSH);
     private static final long INVISIBLE_MILLIS = 5_000;
 
     private final LiteClient lite;

@@ -32,10 +32,10 @@ final class QuotaLoad extends SteppedLoad {
     @Override
     void step(long number) {
         BrokerClient master = cluster.inspector.broker(cluster.inspector.routedMaster());
-        Quota quota = new Quota(QuotaSubject.user("user-" + number), Map.of(Limit.MESSAGES_IN, number));
+        Quota quota = new Quota(QuotaSubject.user("limited-" + number), Map.of(Limit.MESSAGES_IN, number));
         master.call(new SetQuota(quota));
         confirmed.put(quota.subject(), Optional.of(quota));
-        QuotaSubject old = QuotaSubject.user("user-" + (number - 10));
+        QuotaSubject old = QuotaSubject.user("limited-" + (number - 10));
         if (number % 8 != 0 && confirmed.remove(old) != null) {
             master.call(new DeleteQuota(old, Set.of()));
             confirmed.put(old, Optional.empty());

@@ -2,13 +2,13 @@ package io.pharos.interop.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.ReplicaGroups;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PreviousBuild;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,15 +16,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the rolling upgrade of docs/upgrade.md with real servers of the previous release. */
+/** Follows the rolling upgrade of docs/upgrade.md with real servers of the last release without feature levels. */
+@Tag(Tags.CLUSTER)
 class RollingUpgradeTest {
     private static final String CURRENT = Lab.ownClasspath();
     private static final String KEY = "fileReservedTime";
@@ -42,9 +42,7 @@ class RollingUpgradeTest {
 
     @BeforeEach
     void build() throws Exception {
-        Optional<String> classpath = PreviousBuild.classpath();
-        assumeThat(classpath).isPresent();
-        previous = classpath.orElseThrow();
+        previous = PreviousBuild.WITHOUT_FEATURE_LEVELS.classpath();
     }
 
     @AfterEach
@@ -101,7 +99,7 @@ class RollingUpgradeTest {
         }
     }
 
-    /** The controller is of the previous release too. */
+    /** The controller is of the old release too. */
     private void mixedGroupFailsOverBothWays(Server upgraded, History history) throws IOException {
         assertThatThrownBy(() -> set(upgraded, "1")).hasMessageContainingAll("feature level 2", "the master at");
         elect(upgraded);
@@ -154,7 +152,7 @@ class RollingUpgradeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void masterWithAFixedRoleWaitsForItsOldSlave() throws Exception {
         startNameServer();
         Server master = startBroker("brokerRole=ASYNC_MASTER");

@@ -20,6 +20,8 @@ import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,10 +30,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of client has only Pub and Sub on its topic and Sub on its group, and goes on while the master is killed. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class SecuredClientsTest {
     private static final String SERVERS =
             "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"s\"}";
@@ -82,7 +87,7 @@ class SecuredClientsTest {
                                     "-Dsecret.key=" + SECRET)),
                     ours(ours)));
             Release.ofThisRun().forEach(release -> applications.add(remoting(release)));
-            if (Boolean.getBoolean("long.runs")) {
+            if (Soak.isRunning()) {
                 applications.add(grpc("node", peers.node("127.0.0.1:" + slavePort, "node", SECRET)));
             }
 

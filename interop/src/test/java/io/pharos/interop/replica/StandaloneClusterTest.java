@@ -15,24 +15,31 @@ import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Workload;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pharos standalone --replicas 3}, operated with the commands of Pharos and of Apache RocketMQ. */
+@Tag(Tags.CLUSTER)
 class StandaloneClusterTest {
     private static final int PORTS = 64;
 
@@ -122,7 +129,7 @@ class StandaloneClusterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
+    @Tag(Tags.SOAK)
     void apacheClientsAreServedThroughTheLossOfTheMastersDisk() throws Exception {
         start();
         try (Inspector inspector = new Inspector(nameServers)) {
@@ -167,25 +174,64 @@ class StandaloneClusterTest {
         }
     }
 
-    /** Runs each command of the tutorial with this test's ports, and expects the output that the page shows. */
+    /**
+     * A command of the tutorial.
+     *
+     * @param terminal the one that the text before it has named last
+     */
+    private record Step(String terminal, String command, List<String> expected) {}
+
+    /** Only the ports and the data directory are replaced. */
+    private List<Step> tutorialSteps() throws IOException {
+        String page = Files.readString(Path.of("../docs/tutorial.md"))
+                .replace("127.0.0.1:9876;127.0.0.1:9886;127.0.0.1:9896", nameServers)
+                .replace("127.0.0.1:10941", address(60))
+                .replace("data/", folder + "/");
+        List<Step> steps = new ArrayList<>();
+        String terminal = "";
+        Matcher part = Pattern.compile("(?s)[Ii]n (?:the )?(\\w+) terminal|```console\\n(.*?)```")
+                .matcher(page);
+        while (part.find()) {
+            if (part.group(1) != null) {
+                terminal = part.group(1);
+                continue;
+            }
+            for (String text :
+                    Stream.of(part.group(2).split("(?m)^\\$ ", -1)).skip(1).toList()) {
+                steps.add(new Step(
+                        terminal,
+                        text.lines().findFirst().orElseThrow(),
+                        text.lines().skip(1).toList()));
+            }
+        }
+        assertThat(page).contains("You need four terminals");
+        assertThat(steps.stream().map(Step::terminal).distinct()).hasSize(4);
+        return steps;
+    }
+
+    /** Lets a shell read the command, after the lines that were exported in its terminal. */
+    private ChildJvm type(String exports, String command) {
+        String script = exports + "jvm=(\"$@\"); pharos() { exec \"${jvm[@]}\" \"$@\"; }; " + command;
+        return lab.pharos(List.of("bash", "-c", script, "terminal"), List.of());
+    }
+
+    /** Runs each command of the tutorial in its terminal, and expects the output that the page shows. */
     @Test
-    @EnabledIfSystemProperty(named = "long.runs", matches = "true")
     void tutorialWorksAsWritten() throws Exception {
-        List<String> steps = Pattern.compile("```console\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/tutorial.md")))
-                .results()
-                .flatMap(block ->
-                        Stream.of(block.group(1).split("(?m)^\\$ ", -1)).skip(1))
-                .toList();
-        assertThat(steps).hasSizeGreaterThan(15);
+        Map<String, String> exports = new HashMap<>();
+        Set<String> busy = new HashSet<>();
         try (Inspector inspector = new Inspector(nameServers)) {
             int master = 0;
-            for (String step : steps) {
-                String command = step.lines().findFirst().orElseThrow();
-                List<String> expected = step.lines().skip(1).toList();
+            for (Step step : tutorialSteps()) {
+                String command = step.command;
+                String exported = exports.getOrDefault(step.terminal, "");
+                assertThat(busy).as(command).doesNotContain(step.terminal);
+                if (command.matches("pharos (standalone|broker --listen) .*")) {
+                    busy.add(step.terminal);
+                }
                 if (command.equals("pharos standalone --replicas 3")) {
                     assertThat(output(start("--set", "permissionGraceSeconds=1")))
-                            .contains(expected);
+                            .contains(step.expected);
                     master = nodeOf(inspector.awaitHealthy(3));
                 } else if (command.equals("kill -9 PID")) {
                     nodes.get(master - 1).destroyForcibly();
@@ -194,18 +240,21 @@ class StandaloneClusterTest {
                     standalone("--node", Integer.toString(master), "--set", "permissionGraceSeconds=1");
                     inspector.awaitHealthy(3);
                 } else if (command.startsWith("pharos broker --listen")) {
-                    String line = command.replace("127.0.0.1:10941", address(60))
-                            .replace("data/", folder + "/")
-                            .replace("\"$NAMESRV_ADDR\"", nameServers);
-                    ChildJvm broker =
-                            lab.pharos((line.substring("pharos ".length()) + " --set metricsPort=0").split(" ", -1));
+                    ChildJvm broker = type(exported, command + " --set metricsPort=0");
                     Inspector.eventually(command)
-                            .untilAsserted(() -> assertThat(output(broker)).contains(expected));
+                            .untilAsserted(() -> assertThat(output(broker)).contains(step.expected));
                     Inspector.eventually("its registration")
                             .until(() -> new Discovery(inspector.client).broker("broker-b") != null);
-                } else if (!command.startsWith("export ")) {
-                    String printed = run(command.substring("pharos ".length()));
-                    expected.forEach(line -> assertThat(printed).as(command).contains(line));
+                } else if (command.startsWith("export ")) {
+                    exports.merge(step.terminal, command + "; ", String::concat);
+                } else {
+                    // Without the variable, the command would go to the default port, which is not this test's.
+                    assertThat(exported).as(command).contains(nameServers);
+                    ChildJvm child = type(exported, command + " --timeout 30s");
+                    Inspector.eventually(command).until(() -> !child.isAlive());
+                    String printed = output(child);
+                    step.expected.forEach(
+                            line -> assertThat(printed).as(command).contains(line));
                 }
             }
         }

@@ -3,6 +3,8 @@ package io.pharos.interop.replica;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.suite.internal.Soak;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,12 +12,15 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A synchronous master and its slave, with fixed roles. */
+@Tag(Tags.INTEGRATION)
+@Tag(Tags.SCALED)
 class SyncMasterLossTest {
-    private static final int ROUNDS = Boolean.getBoolean("long.runs") ? 200 : 1;
+    private static final int ROUNDS = Soak.count(1, 200);
     private static final List<History.Kind> LOAD = Collections.nCopies(8, History.Kind.PLAIN);
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(2);

@@ -25,7 +25,8 @@ final class Traffic implements AutoCloseable {
             MetadataLoad::new,
             QuotaLoad::new,
             RetentionLoad::new,
-            UserLoad::new);
+            UserLoad::new,
+            ExactlyOnceLoad::new);
 
     private static final String BALLAST = "ballast";
     private static final int BALLAST_BYTES = 100_000;
@@ -42,10 +43,6 @@ final class Traffic implements AutoCloseable {
         clients = new Clients(cluster);
         clients.create(BALLAST);
         LOADS.forEach(load -> loads.add(load.apply(clients)));
-        if (cluster.bucket().isEmpty()) {
-            // Its window would keep the whole log on the local disks.
-            loads.add(new ExactlyOnceLoad(clients));
-        }
         loads.forEach(Load::resume);
         MessageLoad messages = new MessageLoad(cluster);
         loads.add(messages);

@@ -8,24 +8,32 @@ import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.PopPeers;
+import io.pharos.interop.peer.Receiver;
+import io.pharos.interop.peer.Release;
+import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The released gRPC client and our pop consumer, while the master is killed. */
-class PopClientsFailoverTest {
+/** Apache's remoting and gRPC clients and our pop consumer, while the master is killed. */
+@Tag(Tags.CLUSTER)
+@Tag(Tags.SMOKE)
+class SmokeTest {
     private static final String PUSHED = "pushed";
+    private static final String STREAM = "stream";
 
     @TempDir
     private Path folder;
 
-    private final Lab lab = new Lab(PopClientsFailoverTest.class);
+    private final Lab lab = new Lab(SmokeTest.class);
     private final String nameServer = newAddress();
     private final String controller = newAddress();
 
@@ -57,6 +65,13 @@ class PopClientsFailoverTest {
             Inspector.eventually("a gRPC send").untilAsserted(() -> grpc.sendWithPriority("urgent", "low", 0));
             grpc.push(PUSHED, Inspector.TOPIC);
             awaitPushed(grpc, "before");
+            inspector.createTopic(STREAM);
+            Receiver receiver = lab.receiver(Release.V5_5_0, nameServer);
+            receiver.start(STREAM, "concurrently", STREAM, STREAM);
+            Sender sender = lab.sender(Release.V5_5_0, nameServer, STREAM);
+            sender.stream(STREAM, 50, 1, 0);
+            Inspector.eventually("the remoting consumer")
+                    .until(() -> !receiver.consumed(STREAM).isEmpty());
             PopConsumer consumer =
                     client.consumer("popped").subscribe(Inspector.TOPIC).startPopping();
             PoppedMessage held =
@@ -82,7 +97,27 @@ class PopClientsFailoverTest {
                     .extracting(popped -> popped.message().text())
                     .startsWith("high")
                     .endsWith("low");
+            assertSendsContinueAndNothingIsLost(sender, receiver);
         }
+    }
+
+    private static void assertSendsContinueAndNothingIsLost(Sender sender, Receiver receiver) {
+        int before = acknowledged(sender).size();
+        Inspector.eventually("remoting sends to the new master")
+                .until(() -> acknowledged(sender).size() > before + 50);
+        sender.halt();
+        List<String> acknowledged = acknowledged(sender);
+        Inspector.eventually("every acknowledged message")
+                .untilAsserted(() -> assertThat(receiver.consumed(STREAM))
+                        .map(Receiver.Consumed::body)
+                        .containsAll(acknowledged));
+    }
+
+    private static List<String> acknowledged(Sender sender) {
+        return sender.sent().stream()
+                .filter(Sender.Sent::ok)
+                .map(Sender.Sent::body)
+                .toList();
     }
 
     private static void awaitPushed(GrpcClient grpc, String body) {

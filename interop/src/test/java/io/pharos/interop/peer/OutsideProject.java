@@ -1,0 +1,94 @@
+package io.pharos.interop.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A copy of an example project, which Maven builds outside the checkout with the jars and POMs of this build. They are in the local
+ * repository under a version of their own until it is closed.
+ */
+public final class OutsideProject implements AutoCloseable {
+    private static final String VERSION = "0.1.0-SNAPSHOT";
+    private static final List<String> MODULES = List.of(
+            "base", "protocol", "remoting", "store", "server", "controller", "nameserver", "broker", "client", "junit");
+    private static final Path REPOSITORY =
+            Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+
+    public final Path directory;
+    private final String version = "0.0.0-" + UUID.randomUUID();
+    private final List<Path> installed = new ArrayList<>();
+
+    public OutsideProject(String example, Path directory) throws IOException {
+        this.directory = directory;
+        install("pharos", Path.of(".."));
+        for (String module : MODULES) {
+            String artifact = "pharos-" + module;
+            Files.copy(
+                    Path.of("..", module, "target", artifact + "-" + VERSION + ".jar"),
+                    install(artifact, Path.of("..", module)).resolve(artifact + "-" + version + ".jar"));
+        }
+        Path source = Path.of("..", "examples", example);
+        Files.createDirectories(directory);
+        try (Stream<Path> files = Files.walk(source.resolve("src"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve(source.relativize(file)));
+            }
+        }
+        copyPom(source, directory.resolve("pom.xml"));
+    }
+
+    private Path install(String artifact, Path module) throws IOException {
+        Path target = Files.createDirectories(REPOSITORY.resolve(Path.of("io", "pharos", artifact, version)));
+        installed.add(target);
+        copyPom(module, target.resolve(artifact + "-" + version + ".pom"));
+        return target;
+    }
+
+    private void copyPom(Path project, Path target) throws IOException {
+        Files.writeString(target, Files.readString(project.resolve("pom.xml")).replace(VERSION, version));
+    }
+
+    /** Replaces a text in the project's POM. */
+    public OutsideProject edit(String text, String replacement) throws IOException {
+        Path pom = directory.resolve("pom.xml");
+        assertThat(Files.readString(pom)).contains(text);
+        Files.writeString(pom, Files.readString(pom).replace(text, replacement));
+        return this;
+    }
+
+    /** Runs Maven, expects success, and returns its output. */
+    public String build(String... arguments) throws IOException, InterruptedException {
+        String quickStart = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+        List<String> command = new ArrayList<>(List.of(
+                "mvn",
+                "-B",
+                "-ntp",
+                "-Dmaven.repo.local=" + REPOSITORY,
+                // Other tests may download the same files.
+                "-Daether.connector.resumeDownloads=false",
+                "-DargLine=" + quickStart + " -Drocketmq.log.root=target"));
+        command.addAll(List.of(arguments));
+        Path log = directory.resolve("maven.log");
+        ProcessBuilder maven = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        maven.environment().put("MAVEN_OPTS", quickStart);
+        maven.environment().keySet().removeAll(List.of("MAVEN_BASEDIR", "MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
+        int exitCode = maven.start().waitFor();
+        assertThat(exitCode).as("%s", Files.readString(log)).isZero();
+        return Files.readString(log);
+    }
+
+    @Override
+    public void close() {
+        installed.forEach(Lab::remove);
+    }
+}
