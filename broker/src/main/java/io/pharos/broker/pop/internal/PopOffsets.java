@@ -10,7 +10,9 @@ import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,9 @@ final class PopOffsets {
     private final int maxQueues;
     private final MemoryAccount memory;
     private final LogLimiter noise;
+
+    /** For each queue, the number of clients' commits that its pop state has not followed yet. Guarded by this. */
+    private final Map<GroupQueue, Integer> pendingCommits = new HashMap<>();
 
     PopOffsets(
             PopState state,
@@ -116,7 +121,23 @@ final class PopOffsets {
         if (position == null || offset == position.consumed() || offset > position.cursor()) {
             return CompletableFuture.completedFuture(null);
         }
-        return log.commit(new PopChange.Seek(queue, offset)).thenRun(() -> publish(queue));
+        suspendPublishing(queue, offset);
+        return log.commit(new PopChange.Seek(queue, offset))
+                .whenComplete((applied, failure) -> resumePublishing(queue))
+                .thenRun(() -> publish(queue));
+    }
+
+    /** The old position would replace a rewound offset, and {@link #align} would then move the queue forward again. */
+    private synchronized void suspendPublishing(GroupQueue queue, long offset) {
+        if (committed(queue) > offset) {
+            // The old position was published just after the client's commit.
+            offsets.commit(queue.group(), queue.topic(), queue.queueId(), offset, true);
+        }
+        pendingCommits.merge(queue, 1, Integer::sum);
+    }
+
+    private synchronized void resumePublishing(GroupQueue queue) {
+        pendingCommits.computeIfPresent(queue, (same, count) -> count == 1 ? null : count - 1);
     }
 
     /** Where the next pop would start in a queue without pop state. */
@@ -154,7 +175,7 @@ final class PopOffsets {
 
     private synchronized void publish(GroupQueue queue) {
         PopQueue known = state.find(queue);
-        if (known != null && !isReset(queue)) {
+        if (known != null && !isReset(queue) && !pendingCommits.containsKey(queue)) {
             PopQueue.Position position = known.position();
             offsets.pulled(queue.group(), queue.topic(), queue.queueId(), 0, position.cursor());
             offsets.commit(queue.group(), queue.topic(), queue.queueId(), position.consumed());

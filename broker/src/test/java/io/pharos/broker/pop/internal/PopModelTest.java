@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded runs of pops, acknowledgements, failed commits, crashes and clock moves against a model of the promises. */
 @Tag(Tags.SCALED)
@@ -264,6 +265,29 @@ class PopModelTest {
                 () -> true);
         world.settle();
         return result;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rewindHoldsIfOffsetsArePublishedBeforeItIsConfirmed(boolean beforeItsRecord) throws IOException {
+        world = new PopWorld(directory, ROOMY);
+        IntStream.range(0, 3).forEach(i -> world.send(0, "Aa"));
+        pop(3, 1_000, 0);
+        world.settle();
+        receipts.forEach(this::ack);
+        world.settle();
+
+        world.offsets.commit(GROUP, TOPIC, 0, 1, true);
+        if (beforeItsRecord) {
+            world.service.publishOffsets();
+        }
+        world.service.offsetCommitted(new GroupQueue(GROUP, TOPIC, 0), 1);
+        world.service.publishOffsets();
+        world.settle();
+
+        assertThat(popNow(GROUP, 32, 0).join().deliveries())
+                .extracting(delivery -> delivery.record().queueOffset())
+                .containsExactly(1L, 2L);
     }
 
     @Test
