@@ -173,6 +173,8 @@ class TransactionTest {
         rig.advance(TIMEOUT);
         assertThat(MessageProperties.get(nextCheck().properties(), MessageProperties.CHECK_TIMES))
                 .isEqualTo("2");
+        // A check that is not counted after an interval is sent again, which would postpone the discard.
+        await().until(() -> open().get(0).checks() == 2);
         rig.advance(TIMEOUT);
         rig.awaitBodies(HalfMessages.DISCARD_TOPIC, "slow");
         await().until(() -> rig.stat(OPEN) == 0);
