@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,11 @@ final class Retention {
     private volatile long localBytes;
     private volatile LongSupplier localMillis = () -> 0;
     private volatile int percent = -1;
-    private volatile boolean requested;
+
+    /** Set by {@link #deleteExpired}, until the next step begins. */
+    private final AtomicBoolean newRequest = new AtomicBoolean();
+
+    private boolean requested;
 
     Retention(
             StoreSettings store,
@@ -152,7 +157,7 @@ final class Retention {
     /** Deletes what is older than it has to be, whatever the hour. */
     void deleteExpired() {
         time.endStartupHold();
-        requested = true;
+        newRequest.set(true);
     }
 
     /** Keeps everything from the supplied offset on. */
@@ -281,6 +286,8 @@ final class Retention {
      * @param checkpoints vouch for the queues of what goes: a start after a crash could not build them again
      */
     void step(Checkpoints checkpoints) {
+        // First, so that a cutoff from before a request cannot end that request.
+        requested |= newRequest.getAndSet(false);
         try {
             Cutoff cutoff = time.cutoff(keepMillis());
             deleteDisplaced(cutoff);

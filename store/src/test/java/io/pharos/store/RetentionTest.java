@@ -9,6 +9,7 @@ import io.pharos.protocol.message.RecordFormat;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.file.FileDeleter;
 import io.pharos.store.internal.log.Segment;
+import io.pharos.store.internal.queue.TopicExpiry;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -152,6 +153,31 @@ class RetentionTest {
             jumpTo(13, 4);
             store.append(StoreRig.message("T", 0, "young"), true).get();
             store.deleteExpired();
+            awaitStart(store, lastSegment(store));
+        }
+    }
+
+    @Test
+    void requestDuringACheckWithAnOlderCutoffIsNotLost() throws Exception {
+        try (MessageStore store = open()) {
+            fill(store);
+            jumpTo(13, 4);
+            AtomicBoolean isFirstCheck = new AtomicBoolean(true);
+            store.expireBy(new TopicExpiry() {
+                @Override
+                public long expiredBefore(String topic, int queueId) {
+                    return 0;
+                }
+
+                @Override
+                public long minKeepMillis() {
+                    if (!isFirstCheck.getAndSet(false)) {
+                        return 0;
+                    }
+                    store.deleteExpired();
+                    return Duration.ofDays(30).toMillis();
+                }
+            });
             awaitStart(store, lastSegment(store));
         }
     }
