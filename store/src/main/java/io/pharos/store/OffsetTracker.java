@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -270,9 +271,24 @@ final class OffsetTracker {
         }
     }
 
+    /**
+     * Does {@link #unconfirm} and {@link #reset} in one step, so that no other thread confirms the messages again.
+     * Returns false, without the reset, if the hidden messages still have readers.
+     */
+    synchronized boolean tryRewind(long offset, Collection<ConsumeQueue> queues, BooleanSupplier hasReaders)
+            throws IOException {
+        unconfirm(offset, queues);
+        if (hasReaders.getAsBoolean()) {
+            return false;
+        }
+        reset(offset);
+        return true;
+    }
+
     /** The log ends at another offset, after a truncation or a new start. */
     synchronized void reset(long end) {
         stored = end;
+        log.confirmedTo(Math.min(log.confirmed(), end));
         replicated = Math.min(replicated, end);
         overdue = 0;
         awaitingReplicas.clear();

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Moves the end of a fenced log, with everything derived from it. Runs on the thread of checkpoints and retention. */
@@ -81,9 +82,9 @@ final class Truncation {
     /** Pull responses are slices of the mapping, so bytes that were readable stay until no reader holds them. */
     private void hide(long offset, Set<ConsumeQueue> affected) throws IOException {
         long confirmed = log.confirmed();
-        writer.tracker().unconfirm(offset, affected);
-        if (offset < confirmed
-                && Stream.of(log.segments()).anyMatch(segment -> segment.end() > offset && segment.isRetained())) {
+        BooleanSupplier hasReaders = () -> offset < confirmed
+                && Stream.of(log.segments()).anyMatch(segment -> segment.end() > offset && segment.isRetained());
+        if (!writer.tracker().tryRewind(offset, affected, hasReaders)) {
             writer.tracker().replicatedTo(confirmed);
             throw new IOException("cannot truncate at offset " + offset + " while consumers read the segment; retry");
         }
@@ -92,7 +93,6 @@ final class Truncation {
     /** The log goes last: after a crash, recovery rebuilds from it whatever was removed before. */
     private void erase(long offset, Set<ConsumeQueue> affected) throws IOException {
         writer.tracker().failAfter(offset, masterChanged());
-        writer.tracker().reset(offset);
         checkpoints.rewind(offset);
         opened.keys().truncate(offset);
         synchronized (queues) {

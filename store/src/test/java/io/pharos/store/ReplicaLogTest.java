@@ -266,6 +266,27 @@ class ReplicaLogTest {
     }
 
     @Test
+    void recordsAreNotConfirmedWhileTheyAreBeingTruncated() throws IOException {
+        try (MessageStore store = unconfirmed(settings("a"))) {
+            store.log().fence(null);
+            store.log().policy(AckPolicy.LOCAL, TIMEOUT);
+            long end = send(store, 0, "kept").join().endOffset();
+            store.log().policy(AckPolicy.CONFIRMED, Duration.ofMinutes(1));
+            // The truncation fails this append before it removes the record.
+            CompletableFuture<Long> confirmedMeanwhile = send(store, 0, "lost").handle((appended, failure) -> {
+                store.log().policy(AckPolicy.LOCAL, TIMEOUT);
+                return store.log().confirmed();
+            });
+            store.log().fence("slave");
+
+            store.log().truncate(end);
+
+            assertThat(confirmedMeanwhile).isCompletedWithValue(end);
+            assertThat(store.log().confirmed()).isEqualTo(end);
+        }
+    }
+
+    @Test
     void truncationFailsWaitingAppendsAndSparesHeldBytes() throws IOException {
         try (MessageStore store = unconfirmed(settings("a"))) {
             store.log().fence(null);
