@@ -285,7 +285,10 @@ class RetentionTest {
     void aFullDiskIsFreedThoughItTakesNoCheckpoint() throws Exception {
         FaultyDisk disk = new FaultyDisk(folder);
         try (MessageStore store = open(StoreRig.settings(disk.root()), RetentionSettings.DEFAULT)) {
-            fill(store);
+            // More than six segments would start a checkpoint before the disk is full.
+            while (lastSegment(store) < 5 * StoreRig.SEGMENT) {
+                store.append(StoreRig.message("T", 0, "x".repeat(TEXT)), true).get();
+            }
             disk.setFull(true);
             long log = lastSegment(store);
             use = new DiskSpace.Use(log * 86 / 10, log * 14 / 10);
