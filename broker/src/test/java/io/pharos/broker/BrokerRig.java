@@ -18,6 +18,7 @@ import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,16 @@ final class BrokerRig implements AutoCloseable {
             flags.put(settings[i], settings[i + 1]);
         }
         return BrokerConfig.reader().flags(flags).build();
+    }
+
+    /**
+     * Fails all writes of a table until the returned directory is moved away. It looks like a temporary file that cannot be
+     * deleted. It appears atomically and under an unused name, because a snapshot may be in progress.
+     */
+    static Path blockTable(Path folder, String fileName) throws IOException {
+        Path obstacle = Files.createDirectory(folder.resolve("obstacle"));
+        Files.createFile(obstacle.resolve("content"));
+        return Files.move(obstacle, folder.resolve("config/" + fileName + ".gen-0.tmp"));
     }
 
     Command ask(Broker broker, Request request) throws Exception {

@@ -241,10 +241,7 @@ class BrokerTest {
         Broker broker = rig.broker(folder);
         rig.send(broker, "T", "one", "");
         join(broker, "g");
-        for (int i = 0; i < 20; i++) {
-            Path inTheWay = Files.createDirectory(folder.resolve("config/consumerOffset.json.gen-" + i + ".tmp"));
-            Files.createFile(inTheWay.resolve("something"));
-        }
+        BrokerRig.blockTable(folder, "consumerOffset.json");
         assertThat(rig.ask(broker, new UpdateConsumerOffset("g", "T", 0, 1)).code())
                 .isZero();
         Broker.LeftBehind left = broker.stop();

@@ -38,7 +38,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -104,20 +103,13 @@ class OperatorTest {
     void aBrokerIsTakenOutOfServiceThoughTheRestOfTheUpdateFailsUntilItIsSentAgain() throws Exception {
         Broker broker = rig.broker(folder, "permissionGraceSeconds", "0");
         rig.send(broker, "T", "one", "");
-        List<Path> inTheWay = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            Path path = Files.createDirectory(folder.resolve("config/topics.json.gen-" + i + ".tmp"));
-            inTheWay.add(Files.createFile(path.resolve("something")));
-            inTheWay.add(path);
-        }
+        Path obstacle = BrokerRig.blockTable(folder, "topics.json");
         Command failed = rig.ask(broker, update("brokerPermission=4\nautoCreateTopicEnable=false"));
         assertThat(failed.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
         assertThat(failed.remark()).contains("send it again: topic[TBW102] not changed");
         assertThat(rig.send(broker, "T", "two", "").code()).isEqualTo(ResponseCode.NO_PERMISSION);
 
-        for (Path path : inTheWay) {
-            Files.delete(path);
-        }
+        Files.move(obstacle, folder.resolve("removed"));
         assertThat(rig.ask(broker, update("brokerPermission=4\nautoCreateTopicEnable=false"))
                         .code())
                 .isZero();
