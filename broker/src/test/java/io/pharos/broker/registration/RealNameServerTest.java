@@ -17,6 +17,7 @@ import io.pharos.protocol.route.RouteCodec;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testkit.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ class RealNameServerTest {
 
     @Test
     void aRestartedNameServerGetsTheRouteAgain() throws Exception {
-        NameServer server = server("one", 0);
+        NameServer server = server("one", TestPorts.reserve());
         topics.put(Topics.topic("orders", 6));
         start(RegistrarSettings.DEFAULT, server.address());
         awaitRoute(server, "orders", 6);
