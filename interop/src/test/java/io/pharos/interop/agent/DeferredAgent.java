@@ -3,6 +3,8 @@ package io.pharos.interop.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
@@ -21,12 +23,19 @@ import org.apache.rocketmq.common.message.MessageExt;
  *
  * <p>Orders: {@code half TOPIC BODY STATE CHECKED}, where both states are names of {@link LocalTransactionState}; {@code
  * send TOPIC BODY NAME=VALUE...}, which responds with the recall handle; {@code recall TOPIC HANDLE} (5.x); {@code
- * subscribe TOPIC SQL}; {@code consumed}.
+ * subscribe TOPIC SQL}; {@code consumed}. {@code CHECKED} may also be {@link #COMMIT_ONCE}.
  */
 public final class DeferredAgent implements TransactionListener {
+    /**
+     * Commits at the first check, and rolls back at later ones. Apache RocketMQ copies a half message for each check,
+     * and delivers every copy that is committed.
+     */
+    public static final String COMMIT_ONCE = "COMMIT_ONCE";
+
     private static final String CHECKED = "checked";
 
     private final List<String> consumed = new CopyOnWriteArrayList<>();
+    private final Set<String> committedBodies = ConcurrentHashMap.newKeySet();
     private final TransactionMQProducer producer;
 
     private DeferredAgent(String group) {
@@ -94,6 +103,12 @@ public final class DeferredAgent implements TransactionListener {
 
     @Override
     public LocalTransactionState checkLocalTransaction(MessageExt message) {
-        return LocalTransactionState.valueOf(message.getUserProperty(CHECKED));
+        String state = message.getUserProperty(CHECKED);
+        if (state.equals(COMMIT_ONCE)) {
+            return committedBodies.add(new String(message.getBody(), UTF_8))
+                    ? LocalTransactionState.COMMIT_MESSAGE
+                    : LocalTransactionState.ROLLBACK_MESSAGE;
+        }
+        return LocalTransactionState.valueOf(state);
     }
 }

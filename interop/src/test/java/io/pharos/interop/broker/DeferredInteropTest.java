@@ -11,6 +11,7 @@ import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
+import io.pharos.interop.agent.DeferredAgent;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.DeferredClient;
@@ -35,6 +36,7 @@ class DeferredInteropTest {
     private static final String COMMIT = "COMMIT_MESSAGE";
     private static final String ROLLBACK = "ROLLBACK_MESSAGE";
     private static final String UNKNOWN = "UNKNOW";
+    private static final String HALF_TOPIC = "RMQ_SYS_TRANS_HALF_TOPIC";
 
     private final Lab lab = new Lab(DeferredInteropTest.class);
     private final NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
@@ -162,7 +164,7 @@ class DeferredInteropTest {
         // Apache RocketMQ appends an open half message again for each check.
         apache.awaiting("checks")
                 .until(() -> client(apache)
-                                .ranges("RMQ_SYS_TRANS_HALF_TOPIC", 1)
+                                .ranges(HALF_TOPIC, 1)
                                 .get(0)
                                 .max()
                         > 5);
@@ -185,7 +187,7 @@ class DeferredInteropTest {
                 .ignoreExceptions()
                 .until(() -> !client.order("half", "T", "rolled back here", ROLLBACK, COMMIT)
                         .isEmpty());
-        client.order("half", "T", "open here", UNKNOWN, COMMIT);
+        client.order("half", "T", "open here", UNKNOWN, DeferredAgent.COMMIT_ONCE);
         client.order("half", "T", "committed here", COMMIT, COMMIT);
         awaitBodies(pharos, "T", "committed there", "delivered there", "open there", "pending there", "committed here");
         pharos.child().terminate();
@@ -206,6 +208,10 @@ class DeferredInteropTest {
                 "committed here",
                 "open here",
                 "last");
+        // Apache RocketMQ stores its record of a decision later than the message.
+        apache.awaiting("a decision for each half message")
+                .until(() -> client(apache).offsets().get("CID_RMQ_SYS_TRANS", HALF_TOPIC, 0)
+                        == client(apache).ranges(HALF_TOPIC, 1).get(0).max());
 
         // Pharos now derives its state from Apache RocketMQ's records, as it does on a slave.
         client.order("send", "T", "still pending", "TIMER_DELAY_SEC=3600");
