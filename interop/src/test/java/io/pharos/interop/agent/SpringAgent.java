@@ -28,6 +28,8 @@ public class SpringAgent {
     /** Serves until standard input ends. */
     public static void main(String[] arguments) throws Exception {
         System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
+        // The starter fails if its first route query takes 3 s, so another client loads the classes for that query.
+        new PatientProducer(arguments[0], "warm-up", null).start();
         ConfigurableApplicationContext context;
         try {
             context = SpringApplication.run(
