@@ -342,7 +342,10 @@ class BrokerTest {
     void aStopSaysWhichNameServersWereNotTold() throws Exception {
         try (NameServer told = nameServer("0")) {
             NameServer gone = nameServer("0");
-            Broker broker = rig.broker(folder.resolve("broker"), "namesrvAddr", told.address() + ";" + gone.address());
+            Broker broker = rig.broker(
+                    folder.resolve("broker"), "metricsPort", "0", "namesrvAddr", told.address() + ";" + gone.address());
+            await().untilAsserted(() -> assertThat(get(broker, "/metrics").body())
+                    .contains("pharos_name_servers{registered=\"true\"} 2.0"));
             gone.close();
             Broker.LeftBehind left = broker.stop();
             assertThat(left.untold()).containsOnlyKeys(gone.address());
