@@ -107,9 +107,9 @@ class BackupGuideTest {
     }
 
     private List<String> fillAndAwaitBackup() {
-        rig.awaitOutput("topic create orders -q 1 --retention 30d", "ok");
-        rig.awaitOutput("quota set --topic orders --messages-in 100000", "ok");
-        rig.awaitOutput("user create shop --secret-file " + secretFile(), "ok");
+        rig.awaitOutput("topic create orders -q 1 --retention 30d", " ok ");
+        rig.awaitOutput("quota set --topic orders --messages-in 100000", " ok ");
+        rig.awaitOutput("user create shop --secret-file " + secretFile(), " ok ");
         List<String> sent = rig.send(1, "order", 30, 50_000);
         rig.broker(1).putGroup(GroupConfig.of("billing"));
         rig.broker(1).commit("billing", ReplicaRig.TOPIC, 0, 12);

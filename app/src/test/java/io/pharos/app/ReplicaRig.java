@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.Discovery;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -15,6 +16,7 @@ import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -169,7 +171,7 @@ final class ReplicaRig implements AutoCloseable {
         aheadMillis = time.toMillis();
     }
 
-    /** Starts a broker, and waits until it has an id. */
+    /** Starts a broker, and waits until it has an id or, without a controller, until it is registered. */
     BrokerClient start(int machine, String... more) throws Exception {
         Map<String, String> flags = new HashMap<>();
         Stream.of(
@@ -202,13 +204,27 @@ final class ReplicaRig implements AutoCloseable {
         brokers.put(machine, Broker.start(BrokerConfig.reader().flags(flags).build(), clock));
         if (Boolean.parseBoolean(flags.get("enableControllerMode"))) {
             await().until(() -> !info(machine, "pharosReplicaId").equals("0"));
+        } else {
+            await().pollDelay(Duration.ZERO).until(() -> isRegistered(machine));
         }
         return broker(machine);
+    }
+
+    private boolean isRegistered(int machine) {
+        String address = broker(machine).ref().address();
+        Map<String, ClusterInfo> views = new Discovery(admin).views().value();
+        return views.values().stream()
+                .flatMap(view -> view.brokers().values().stream())
+                .anyMatch(group -> group.addresses().containsValue(address));
     }
 
     /** Starts replicas 1 to n, with the first as the master. */
     void startGroup(int replicas) throws Exception {
         for (int machine = 1; machine <= replicas; machine++) {
+            if (machine == 3) {
+                // A master that has had no slave in sync for 3 s loses its role if two other replicas run.
+                awaitHealthy();
+            }
             start(machine);
         }
         awaitHealthy();

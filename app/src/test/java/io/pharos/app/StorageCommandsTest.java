@@ -99,7 +99,7 @@ class StorageCommandsTest {
                 "tieredLocalBytes=1",
                 "clockJumpHoldSeconds=86400")) {
             rig.start(1);
-            rig.awaitOutput("topic create orders -q 1 --attribute dedup.window=24h", "ok");
+            rig.awaitOutput("topic create orders -q 1 --attribute dedup.window=24h", " ok ");
             rig.send(1, "old", 3, 400_000);
             rig.awaitOutput("storage status", "the deduplication window of topic orders keeps the last 86400 s");
 
@@ -122,7 +122,7 @@ class StorageCommandsTest {
                 "tieredWindowSeconds=1",
                 "tieredLocalBytes=1")) {
             rig.start(1);
-            rig.awaitOutput("topic create orders -q 1", "ok");
+            rig.awaitOutput("topic create orders -q 1", " ok ");
             rig.send(1, "old", 1, 10, "KEYS=k");
             rig.send(1, "filler", 3, 400_000);
             await().until(() -> !rig.info(1, "commitLogMinOffset").equals("0"));
