@@ -117,7 +117,7 @@ class RestartTest {
     void brokersWithoutReplicasAreFencedWhileTheOperatorRestartsThem() throws Exception {
         rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
         rig.start(1);
-        rig.awaitOutput("topic create orders", "ok");
+        rig.awaitOutput("topic create orders", " ok ");
         rig.awaitOutput(
                 "restart", "the only name server", "no other writable broker has these topics: orders", "--force");
 
@@ -136,7 +136,7 @@ class RestartTest {
     void restartThatWasFinishedByHandIsNotResumedByTheNextOne() throws Exception {
         rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
         rig.start(1);
-        rig.awaitOutput("topic create orders", "ok");
+        rig.awaitOutput("topic create orders", " ok ");
         String restart = "restart --force --exec " + hook.command();
         assertThat(run(restart, (role, address) -> {
                     if (role.equals("broker")) {
@@ -201,7 +201,11 @@ class RestartTest {
         assertThat(rig.run("nameserver replace " + rig.nameServer(1) + " " + rig.nameServer(2)))
                 .contains("namesrvAddr=" + rig.nameServer(2) + "\n");
         String outdated = "restart --dry-run -n " + rig.nameServer(1) + ";" + rig.nameServer(2);
-        assertThat(rig.run(outdated)).contains(rig.nameServer(2)).doesNotContain(rig.nameServer(1));
+        // The brokers unregister from the old name server in the background. Until then, it counts as in use.
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rig.run(outdated))
+                        .contains(rig.nameServer(2))
+                        .doesNotContain(rig.nameServer(1)));
         rig.stopNameServer(1);
         assertThat(rig.run(outdated)).contains(rig.nameServer(2)).doesNotContain(rig.nameServer(1));
         String there = " -n " + rig.nameServer(2);
@@ -224,6 +228,20 @@ class RestartTest {
                 .untilAsserted(() -> assertThat(rig.run("cluster" + there))
                         .contains(address(3), address(4))
                         .doesNotContain(address(1), rig.controller(1)));
+    }
+
+    @Test
+    void controllerChangeWaitsForALeader() throws Exception {
+        rig = new ReplicaRig(folder, 3);
+        rig.awaitOutput("controller remove n7", "does not exist");
+        rig.stopNameServers();
+        rig.startNameServer(1);
+        assertThat(rig.run("controller remove n7 --wait 0s")).contains("gave up", "no controller is the leader");
+
+        CompletableFuture<String> result = start("controller remove n7");
+        rig.startNameServers();
+
+        assertThat(result.join()).contains("the controllers are [n1, n2, n3]");
     }
 
     private void awaitDetail(String text) {

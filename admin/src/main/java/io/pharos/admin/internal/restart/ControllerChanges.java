@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Adds and removes controllers while the others run. Every operation can be repeated. */
 public final class ControllerChanges {
@@ -38,8 +39,17 @@ public final class ControllerChanges {
         }
     }
 
-    /** The addresses by id, according to the leader. */
-    public SortedMap<String, String> members() {
+    /** The addresses by id, according to the leader. Waits while the controllers elect one. */
+    public SortedMap<String, String> awaitMembers() throws InterruptedException {
+        SortedMap<String, String> members = new TreeMap<>();
+        waiter.until(() -> {
+            members.putAll(members());
+            return Optional.empty();
+        });
+        return members;
+    }
+
+    private SortedMap<String, String> members() {
         SortedMap<String, String> members = admin.members(admin.leader(List.copyOf(known)));
         known.addAll(members.values());
         return members;

@@ -29,13 +29,13 @@ public final class ControllersCommand extends CommandGroup {
             apply(changes);
             return done(
                     "controllerDLegerPeers",
-                    changes.members().entrySet().stream()
+                    changes.awaitMembers().entrySet().stream()
                             .map(peer -> peer.getKey() + "-" + peer.getValue())
                             .collect(Collectors.joining(";")));
         }
 
-        static void requireKnown(ControllerChanges changes, String id) {
-            Set<String> ids = changes.members().keySet();
+        static void requireKnown(ControllerChanges changes, String id) throws InterruptedException {
+            Set<String> ids = changes.awaitMembers().keySet();
             if (!ids.contains(id)) {
                 throw AdminException.notFound("controller", id, List.of(), "the controllers are " + ids);
             }
@@ -72,7 +72,7 @@ public final class ControllersCommand extends CommandGroup {
             if (old.equals(id)) {
                 throw usage("give the new controller another id, or run 'remove' and then 'add'");
             }
-            if (!address.equals(changes.members().get(id))) {
+            if (!address.equals(changes.awaitMembers().get(id))) {
                 requireKnown(changes, old);
             }
             changes.add(id, address);
