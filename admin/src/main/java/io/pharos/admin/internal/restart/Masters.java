@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Moves master roles, always to the machine that has the fewest. */
@@ -18,19 +19,32 @@ record Masters(AdminClient client, Waiter waiter) {
 
     /** Makes sure that another replica is the master of a group under a controller. */
     void moveAway(Server server) throws InterruptedException {
+        // A request that fails can still take effect, because the master may have resigned already.
+        AtomicBoolean requested = new AtomicBoolean();
         waiter.until(() -> {
             ClusterView cluster = ClusterView.read(client);
             Group group = cluster.group(server.group()).orElse(null);
             if (group == null || group.controllers().isEmpty()) {
                 return Optional.empty();
             }
-            if (ClusterView.master(group)
-                    .filter(master -> master.address().equals(server.address()))
-                    .isPresent()) {
-                successor(group, mastersByHost(cluster.replication().groups()))
-                        .ifPresent(to -> elect(new Move(group, to)));
+            Replica master = ClusterView.master(group).orElse(null);
+            if (master != null && !master.address().equals(server.address())) {
+                if (requested.get()) {
+                    report(new Move(group, master));
+                }
+                return Optional.empty();
             }
-            return Optional.empty();
+            Optional<Replica> to =
+                    successor(group, mastersByHost(cluster.replication().groups()));
+            if (master != null && to.isPresent()) {
+                requested.set(true);
+                elect(new Move(group, to.get()));
+                return Optional.empty();
+            }
+            long running = group.replicas().stream().filter(Replica::up).count();
+            return requested.get() && running > 1
+                    ? Refusal.forNow("the election in " + group.name() + " has not ended")
+                    : Optional.empty();
         });
     }
 
@@ -77,6 +91,10 @@ record Masters(AdminClient client, Waiter waiter) {
                         move.group().name(),
                         move.to().id(),
                         false);
+        report(move);
+    }
+
+    private void report(Move move) {
         waiter.report("moved the master of " + move.group().name() + " to "
                 + move.to().address());
     }
