@@ -30,7 +30,7 @@ final class RecentRoutes {
                 .buildAsync((topic, executor) -> lookUp(topic));
     }
 
-    /** Completes at once for a topic in use. Empty if the route is unknown, or no name server responds quickly. */
+    /** Completes at once for a topic in use. If no name server responds quickly, gives the last known route, if any. */
     CompletableFuture<Optional<TopicRoute>> of(String topic) {
         return routes.get(topic);
     }
@@ -38,7 +38,14 @@ final class RecentRoutes {
     private CompletableFuture<Optional<TopicRoute>> lookUp(String topic) {
         CompletableFuture<Optional<TopicRoute>> route =
                 core.cluster().route(topic).exceptionally(failure -> Optional.empty());
-        Scheduler.Cancellation timeout = core.timer().schedule(LOOKUP_TIMEOUT, () -> route.complete(Optional.empty()));
+        Scheduler.Cancellation timeout = core.timer().schedule(LOOKUP_TIMEOUT, () -> route.complete(lastKnown(topic)));
         return route.whenComplete((known, failure) -> timeout.cancel());
+    }
+
+    private Optional<TopicRoute> lastKnown(String topic) {
+        return core.cluster()
+                .cachedRoute(topic)
+                .exceptionally(failure -> Optional.empty())
+                .getNow(Optional.empty());
     }
 }

@@ -36,9 +36,13 @@ import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetProducerConnectionList;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,9 +156,7 @@ class SeveralBrokersTest {
         Channel client = b.connect("client");
         assertStatus(send(client, message("before")), Code.OK, "");
         if (fenced) {
-            assertThat(b.remoting(names.address(), new SetFence("DefaultCluster", "b", null, "test", null))
-                            .code())
-                    .isZero();
+            fenceB();
             clock.skip(5_000);
         } else {
             assertThat(b.remoting(new UpdateBrokerConfig(StandardCharsets.UTF_8.encode("brokerPermission=4")))
@@ -168,6 +170,29 @@ class SeveralBrokersTest {
 
         assertThat(stored(a)).isEqualTo(20);
         assertThat(stored(b)).isEqualTo(1);
+    }
+
+    @Test
+    void fenceHoldsWhileTheNameServerDoesNotRespond() throws Exception {
+        start();
+        fenceB();
+        int port = names.port();
+        names.close();
+
+        try (ServerSocket unresponsive = new ServerSocket()) {
+            unresponsive.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            assertStatus(send(b.connect("client"), message("m")), Code.OK, "");
+        }
+
+        assertThat(stored(a)).isOne();
+    }
+
+    /** Returns once b has seen the fence in a route, because a send waits only briefly for its own lookup. */
+    private void fenceB() {
+        SetFence fence = new SetFence("DefaultCluster", "b", null, "test", null);
+        assertThat(b.remoting(names.address(), fence).code()).isZero();
+        await().until(() -> b.broker.core().cluster().route(TOPIC.getName()).join().orElseThrow().queues().stream()
+                .anyMatch(queues -> (queues.permission() & Permission.WRITE) == 0));
     }
 
     /** Rust spreads the calls of one client over all its endpoints. */
