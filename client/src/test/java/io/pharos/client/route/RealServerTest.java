@@ -17,6 +17,7 @@ import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
+import io.pharos.testkit.TestPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ class RealServerTest {
     @Test
     void changesAreHeardThroughLossesOfServers() throws Exception {
         NameServer first = start("first", 0);
-        NameServer second = start("second", 0);
+        NameServer second = start("second", TestPorts.reserve());
         RouteWatcher watcher = watcher(first, second);
         watcher.watch("orders");
         assertThat(next()).isEqualTo("orders absent");
