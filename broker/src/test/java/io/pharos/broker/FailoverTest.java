@@ -12,8 +12,6 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.suite.internal.Tags;
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,10 +237,7 @@ class FailoverTest {
         Broker forced = group.start(2, "minInSyncReplicas", "1");
         await().until(() -> elect(2, true).code() == 0);
         group.sendUntilStored(forced, "new");
-        // The master cannot export its state while a file is in the directory's place.
-        Path export = group.directory(2).resolve("replication/export");
-        Files.deleteIfExists(export);
-        Files.createFile(export);
+        Path export = group.blockExport(2);
         Broker interrupted = group.start(1, "minInSyncReplicas", "1");
         await().untilAsserted(() -> assertThat(group.problem(interrupted)).contains("not connected to the master"));
         interrupted.close();
@@ -261,28 +256,13 @@ class FailoverTest {
             group.sendUntilStored(master, "x".repeat(300_000));
         }
         assertThat(group.rig.ask(master, new DeleteTopicInBroker("T")).code()).isZero();
-        // A corrupt record in the second segment holds the copy up.
-        Path segment = group.directory(1).resolve("commitlog/00000000000001048576");
-        flipByte(segment, 1_000);
-        Broker first = group.start(2, "minInSyncReplicas", "1");
-        await().untilAsserted(() -> assertThat(group.problem(first)).contains("is corrupt"));
-        first.close();
-        flipByte(segment, 1_000);
+        group.interruptFirstCopy(1, 2, () -> group.start(2, "minInSyncReplicas", "1"));
 
         Broker slave = group.start(2, "minInSyncReplicas", "1");
         group.awaitCaughtUp(master, slave);
 
         assertThat(group.rig.ask(slave, new GetMaxOffset("T", 0, true)).ext().get("offset"))
                 .isEqualTo("0");
-    }
-
-    private static void flipByte(Path path, long position) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            file.seek(position);
-            int value = file.read();
-            file.seek(position);
-            file.write(~value);
-        }
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** A name server and the brokers of one group in this JVM, each with a port and a directory by its number. */
 final class GroupRig implements AutoCloseable {
@@ -122,6 +123,26 @@ final class GroupRig implements AutoCloseable {
 
     void wipe(int number) throws IOException {
         Files.move(directory(number), Files.createTempDirectory(folder, "wiped").resolve("store"));
+    }
+
+    /** A master cannot give its state to a slave until the returned file, which is in a directory's place, is deleted. */
+    Path blockExport(int number) throws IOException {
+        Path export = Files.createDirectories(directory(number).resolve("replication")).resolve("export");
+        Files.deleteIfExists(export);
+        return Files.createFile(export);
+    }
+
+    /** Starts an empty slave, and stops it when it has the master's state and exactly one segment of its log. */
+    void interruptFirstCopy(int masterNumber, int slaveNumber, Callable<Broker> startSlave) throws Exception {
+        Path export = blockExport(masterNumber);
+        Path secondSegment = directory(slaveNumber).resolve("commitlog/00000000000001048576");
+        try (Broker slave = startSlave.call()) {
+            // A directory in a segment's place stops the copy there. It would fail the startup, so it comes afterwards.
+            Files.createDirectory(secondSegment);
+            Files.delete(export);
+            await().untilAsserted(() -> assertThat(info(slave)).containsEntry("commitLogMaxOffset", "1048576"));
+        }
+        Files.delete(secondSegment);
     }
 
     Map<String, String> info(Broker broker) throws Exception {

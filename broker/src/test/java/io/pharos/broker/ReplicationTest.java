@@ -16,7 +16,6 @@ import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.remoting.ha.internal.HaSocket;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -165,13 +164,7 @@ class ReplicationTest {
         fill(master, 5);
         ok(master, new DeleteTopicInBroker("T"));
         group.rig.send(master, "Other", "kept", "");
-        // A corrupt record in the second segment holds the copy up.
-        Path segment = group.directory(0).resolve("commitlog/00000000000001048576");
-        flipByte(segment, 1_000);
-        Broker first = group.slave(1);
-        await().untilAsserted(() -> assertThat(group.problem(first)).contains("is corrupt"));
-        first.close();
-        flipByte(segment, 1_000);
+        group.interruptFirstCopy(0, 1, () -> group.slave(1));
 
         Broker slave = group.slave(1);
         group.awaitCaughtUp(master, slave);
@@ -182,15 +175,6 @@ class ReplicationTest {
 
     private String maxOffset(Broker broker, String topic) throws Exception {
         return group.rig.ask(broker, new GetMaxOffset(topic, 0, true)).ext().get("offset");
-    }
-
-    private static void flipByte(Path path, long position) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            file.seek(position);
-            int value = file.read();
-            file.seek(position);
-            file.write(~value);
-        }
     }
 
     @Test
