@@ -38,6 +38,10 @@ final class Mastership {
     private long phaseNanos;
     private long tickNanos;
     private long writableNanos;
+
+    /** When it last had enough replicas, or proposed a set with enough of them. */
+    private long connectedNanos;
+
     private boolean started;
     private boolean publishing;
 
@@ -75,6 +79,7 @@ final class Mastership {
         this.heartbeatNow = heartbeatNow;
         tickNanos = context.nowNanos();
         writableNanos = tickNanos;
+        connectedNanos = tickNanos;
     }
 
     void update(GroupState next) {
@@ -110,6 +115,10 @@ final class Mastership {
         }
         tickNanos = now;
         if (set.review(now)) {
+            // Otherwise the heartbeat that adds a slave would report isolation, and get that slave elected.
+            if (set.availableIfAccepted(now) >= group.minInSync()) {
+                connectedNanos = now;
+            }
             heartbeatNow.run();
         }
         set.confirm();
@@ -117,6 +126,7 @@ final class Mastership {
         if (available >= group.minInSync()) {
             shortage = null;
             writableNanos = now;
+            connectedNanos = now;
         } else {
             shortage = "too few replicas: " + available + " in sync, and minInSyncReplicas is " + group.minInSync()
                     + "; start the other replicas of " + group.name();
@@ -246,7 +256,7 @@ final class Mastership {
         if (phase == Phase.RESIGNED) {
             return Health.RESIGNING;
         }
-        return context.nowNanos() - writableNanos > ISOLATED_NANOS ? Health.ISOLATED : Health.OK;
+        return context.nowNanos() - connectedNanos > ISOLATED_NANOS ? Health.ISOLATED : Health.OK;
     }
 
     @Nullable

@@ -127,6 +127,13 @@ final class SyncStateSet {
         return (int) committed.stream().filter(id -> !isLagging(id, nowNanos)).count();
     }
 
+    /** As {@link #available}, with the slaves that the pending proposal adds. */
+    int availableIfAccepted(long nowNanos) {
+        Set<Long> proposed = proposal == null ? Set.of() : proposal.members().keySet();
+        return available(nowNanos)
+                + (int) proposed.stream().filter(id -> !committed.contains(id)).count();
+    }
+
     private boolean isLagging(long id, long nowNanos) {
         if (id == group.masterId()) {
             return false;

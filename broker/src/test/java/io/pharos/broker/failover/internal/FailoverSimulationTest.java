@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.util.Map;
@@ -54,7 +55,20 @@ class FailoverSimulationTest {
 
     @Test
     void masterWithACorruptRecordKeepsWhatItConfirmedAfterIt() {
-        assertThat(new Simulation(1_069, Simulation.Weakness.NONE).run().loss()).isNull();
+        assertThat(new Simulation(26, Simulation.Weakness.NONE).run().loss()).isNull();
+    }
+
+    @Test
+    void masterThatWasAloneKeepsItsRoleWhenItsSlavesJoin() {
+        for (long seed = 0; seed < 20; seed++) {
+            GroupState group = new Simulation(seed, Simulation.Weakness.NONE).runWithLateSlaves();
+
+            assertThat(group.members())
+                    .as("seed %d", seed)
+                    .hasSizeGreaterThan(1)
+                    .allMatch(member -> member.inSync());
+            assertThat(group.masterEpoch()).as("the epoch with seed %d", seed).isEqualTo(1);
+        }
     }
 
     @Test

@@ -114,6 +114,16 @@ final class Simulation {
                 checker.violation, stall, checker.confirmed, controllers.group().masterEpoch());
     }
 
+    /** A run without faults, in which the first broker is alone for ten seconds. Returns the group afterwards. */
+    GroupState runWithLateSlaves() {
+        faulty = false;
+        brokers.get(0).start();
+        world.run(10_000);
+        brokers.stream().skip(1).forEach(SimBroker::start);
+        world.run(10_000);
+        return controllers.group();
+    }
+
     private String lossAfterHealing() {
         // A replica copies the log again only if the group can do without it meanwhile.
         List<SimBroker> complete = brokers.size() > minInSync ? brokers : List.of(master());
