@@ -104,7 +104,9 @@ class FailoverTest {
 
         first.close();
 
+        await().until(() -> isMaster(replicas.get(1)) || isMaster(replicas.get(2)));
         Broker next = isMaster(replicas.get(1)) ? replicas.get(1) : replicas.get(2);
+        group.awaitServing(next);
         await().untilAsserted(() -> assertThat(group.bodies(next)).containsExactly("now", "later"));
         assertThat(group.offset(next, "consumers")).isEqualTo(1);
         group.sendUntilStored(next, "after");

@@ -127,7 +127,8 @@ final class GroupRig implements AutoCloseable {
 
     /** A master cannot give its state to a slave until the returned file, which is in a directory's place, is deleted. */
     Path blockExport(int number) throws IOException {
-        Path export = Files.createDirectories(directory(number).resolve("replication")).resolve("export");
+        Path export = Files.createDirectories(directory(number).resolve("replication"))
+                .resolve("export");
         Files.deleteIfExists(export);
         return Files.createFile(export);
     }

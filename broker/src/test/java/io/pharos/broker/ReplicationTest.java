@@ -115,8 +115,9 @@ class ReplicationTest {
         Broker slave = group.slave(1, "autoCreateSubscriptionGroup", "false");
         group.awaitCaughtUp(master, slave);
 
-        assertThat(hashes(group.bodies(slave))).isEqualTo(hashes(sent));
+        // The offset is the last change, so a slave that has applied it knows the topic and the group too.
         await().until(() -> group.offset(slave, "consumers") == 5);
+        assertThat(hashes(group.bodies(slave))).isEqualTo(hashes(sent));
         assertThat(group.send(slave, "no")).extracting(Command::code).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
