@@ -115,7 +115,7 @@ class ApacheAclTest {
         GrpcClient shop = peers.java(proxy, PopPeers.LONG_TIMEOUT, "-Daccess.key=shop", "-Dsecret.key=shop-secret");
 
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> shop.send("orders", "m", "t"));
-        assertThatThrownBy(() -> shop.send("other", "m", "t")).isNotNull();
+        assertThatThrownBy(() -> shop.send("other", "m", "t")).hasMessageContaining("no permission");
     }
 
     private String mqadmin(Broker broker, String line) {
