@@ -163,11 +163,7 @@ class DeferredInteropTest {
         client(apache).updateConfig(Map.of("transactionTimeOut", "500"));
         // Apache RocketMQ appends an open half message again for each check.
         apache.awaiting("checks")
-                .until(() -> client(apache)
-                                .ranges(HALF_TOPIC, 1)
-                                .get(0)
-                                .max()
-                        > 5);
+                .until(() -> client(apache).ranges(HALF_TOPIC, 1).get(0).max() > 5);
         apache.awaiting("the next timer slot").pollDelay(Duration.ofSeconds(2)).until(() -> true);
         client(apache).updateConfig(Map.of("timerStopDequeue", "true"));
         client.order("send", "T", "pending there", "TIMER_DELAY_SEC=4");

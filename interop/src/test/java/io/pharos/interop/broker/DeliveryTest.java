@@ -212,7 +212,8 @@ class DeliveryTest {
         await("offsets on the disk").pollDelay(OFFSETS_ON_DISK).until(() -> true);
         BROKER.child().kill();
         // Otherwise the old route could be mistaken for the registration of the new process.
-        await("the removal of the route").until(() -> SERVER.route(BROKER.name()).code() != 0);
+        await("the removal of the route")
+                .until(() -> SERVER.route(BROKER.name()).code() != 0);
         BROKER.restart();
         BROKER.awaitRegistered(SERVER);
         sender.send("sync", topic, 400, 100);
