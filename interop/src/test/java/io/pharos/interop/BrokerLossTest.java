@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,11 +124,12 @@ class BrokerLossTest {
         SINGLE.restart();
     }
 
-    /** The copy of the routes is written off the request path. */
+    /** The copy is written in the background. One from during a registration has the broker, but not all its topics. */
     private static void awaitCopy() {
-        await("the copy of the routes on disk").ignoreExceptions().until(() -> {
+        await("the copy of the routes on disk").ignoreExceptions().untilAsserted(() -> {
             String newest = Files.readString(newestCopy());
-            return Stream.of(MASTER, SLAVE, SINGLE).allMatch(broker -> newest.contains(broker.address()));
+            assertThat(newest).contains(MASTER.address(), SLAVE.address(), SINGLE.address());
+            assertThat(newest).contains("\"group\":[[", "\"single\":[[");
         });
     }
 
