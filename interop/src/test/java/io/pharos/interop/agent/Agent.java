@@ -12,6 +12,8 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.impl.MQClientManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,14 @@ final class Agent {
             line = in.readLine();
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    /** Gives a started client a new list of name servers, as Apache RocketMQ's address server does. */
+    static void setNameServers(ClientConfig client, String addresses) {
+        MQClientManager.getInstance()
+                .getOrCreateMQClientInstance(client)
+                .getMQClientAPIImpl()
+                .updateNameServerAddressList(addresses);
     }
 
     private static void answer(PrintStream out, String outcome, List<String> words) {

@@ -33,6 +33,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * succeeds), {@code workMillis} for each ordered message,
  * {@code delayLevel} of failures, {@code maxReconsumeTimes}, {@code tags}, {@code from} ({@code FIRST} or {@code
  * LAST}), {@code shortHeartbeatMillis} (the period of heartbeats of the second version, which only 5.x knows). Order {@code stop NAME} shuts one down.
+ * Order {@code nameServers NAME LIST} replaces the name servers of a push consumer.
  */
 public final class ReceiverAgent {
     private static final long POLL_MILLIS = 200;
@@ -41,6 +42,7 @@ public final class ReceiverAgent {
 
     private final String nameServers;
     private final Map<String, Runnable> endings = new HashMap<>();
+    private final Map<String, DefaultMQPushConsumer> pushConsumers = new HashMap<>();
     private final Map<String, CountDownLatch> replies = new HashMap<>();
 
     private ReceiverAgent(String nameServers) {
@@ -65,6 +67,7 @@ public final class ReceiverAgent {
                                 .toList(),
                         options(words)));
             case "reply" -> Objects.requireNonNull(replies.get(name), name).countDown();
+            case "nameServers" -> Agent.setNameServers(Objects.requireNonNull(pushConsumers.get(name), name), words.get(2));
             case "stop" -> {
                 Runnable ending = endings.remove(name);
                 if (ending == null) {
@@ -158,6 +161,7 @@ public final class ReceiverAgent {
         }
         consumer.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
         consumer.start();
+        pushConsumers.put(wish.name(), consumer);
         endings.put(wish.name(), consumer::shutdown);
     }
 

@@ -23,7 +23,8 @@ import org.apache.rocketmq.common.message.Message;
  * sync}, {@code async}, {@code oneway}, {@code batch} and {@code ordered}, which chooses queues by a key. Order {@code
  * stream TOPIC PER_SECOND THREADS FIRST} sends without end until order {@code halt}, which answers the number that
  * would have come next. Order {@code ask TOPIC BODY MILLIS} waits for a reply, and answers its body or the failure. Order
- * {@code slowest} answers how many milliseconds the slowest {@code sync} send took since the last such order.
+ * {@code slowest} answers how many milliseconds the slowest {@code sync} send took since the last such order. Order
+ * {@code nameServers LIST} replaces the name servers.
  */
 public final class SenderAgent {
     /** Messages with the same number modulo this go to one queue. */
@@ -60,6 +61,7 @@ public final class SenderAgent {
             case "ask" -> {
                 return List.of(ask(words.get(1), words.get(2), number(words, 3)));
             }
+            case "nameServers" -> Agent.setNameServers(producer, words.get(1));
             case "slowest" -> {
                 return List.of(Long.toString(producer.slowestMillis()));
             }

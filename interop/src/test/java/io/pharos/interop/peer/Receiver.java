@@ -61,6 +61,11 @@ public final class Receiver implements AutoCloseable {
         agent.order(SECONDS, List.of("reply", name));
     }
 
+    /** Replaces a push consumer's name servers with this list, which semicolons separate. */
+    public void setNameServers(String name, String addresses) {
+        agent.order(SECONDS, List.of("nameServers", name, addresses));
+    }
+
     /** Shuts a consumer down properly. */
     public void stop(String name) {
         agent.order(SECONDS, List.of("stop", name));

@@ -69,6 +69,11 @@ public final class Sender implements AutoCloseable {
                 Long.parseLong(agent.order(SECONDS, List.of("slowest")).get(0)));
     }
 
+    /** Replaces the producer's name servers with this list, which semicolons separate. */
+    public void setNameServers(String addresses) {
+        agent.order(SECONDS, List.of("nameServers", addresses));
+    }
+
     /** What has become of each message up to now. */
     public List<Sent> sent() {
         return ledgers.read(child.folder().resolve("sent.txt")).stream()

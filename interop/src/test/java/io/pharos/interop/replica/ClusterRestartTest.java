@@ -68,14 +68,16 @@ class ClusterRestartTest {
     @Test
     void upgradeFromTheLastReleaseAndThenReplaceMachines() throws Exception {
         startCluster(PreviousBuild.LAST_RELEASE.classpath());
-        // Clients know the future addresses too, as they would through a DNS name.
-        String all = String.join(";", nameServers);
-        try (MixedLoad load = new MixedLoad(inspector, all)) {
-            load.addApacheClients(lab, all, String.join(";", grpc.get("broker-a")));
+        // Our client cannot change its list, so it knows the future addresses too.
+        try (MixedLoad load = new MixedLoad(inspector, String.join(";", nameServers))) {
+            load.addApacheClients(
+                    lab,
+                    String.join(";", nameServers.subList(0, MACHINES)),
+                    String.join(";", grpc.get("broker-a")));
             restart(load, "ours and Apache's");
             assertThat(restarted).containsExactlyInAnyOrderElementsOf(servers.keySet());
             for (int old = 0; old < REPLACED; old++) {
-                replace(old);
+                replace(old, load);
                 LOG.info("machine replaced number=[{}] sends=[{}] failures=[{}]", old, load.sends(), load.failures());
             }
             assertThat(run(REPLACED, "cluster"))
@@ -111,13 +113,14 @@ class ClusterRestartTest {
                 .doesNotHaveDuplicates();
     }
 
-    private void replace(int old) throws Exception {
+    private void replace(int old, MixedLoad load) throws Exception {
         int added = old + MACHINES;
         ReplicaGroups state = inspector.state();
         startNameServer(Lab.ownClasspath(), added, old, added + 1);
         GROUPS.forEach(group -> startBroker(Lab.ownClasspath(), group, added, old + 1));
         run(old, "controller replace n" + old + " n" + added + " " + controllers.get(added));
         run(old, "nameserver replace " + nameServers.get(old) + " " + nameServers.get(added));
+        load.setApacheNameServers(String.join(";", nameServers.subList(old, added + 1)));
         servers.get(nameServers.get(old)).process().terminate();
         for (String group : GROUPS) {
             long id = state.groups().stream()

@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Plain and ordered messages from the Pharos client, and optionally from Apache's. No send may fail. */
@@ -40,6 +41,7 @@ final class MixedLoad implements AutoCloseable {
     private final AtomicLong longestNanos = new AtomicLong();
     private final Map<String, Integer> orderedKeys = new HashMap<>();
     private Runnable collect = () -> {};
+    private Consumer<String> apacheNameServers = addresses -> {};
 
     MixedLoad(Inspector inspector, String nameServers) {
         this.inspector = inspector;
@@ -66,7 +68,10 @@ final class MixedLoad implements AutoCloseable {
         }
     }
 
-    /** Adds Apache's remoting and gRPC clients, with their default route refresh of 30 s. */
+    /**
+     * Adds Apache's remoting and gRPC clients, with their default route refresh of 30 s. All given name servers must be
+     * running, because Apache's consumer fails to start if the one that it picks is down.
+     */
     void addApacheClients(Lab lab, String nameServers, String grpcEndpoints) {
         List.of("apache", "apache-ordered", "grpc").forEach(inspector::createTopic);
         inspector.createTopic("grpc-ordered", Map.of("message.type", "FIFO"));
@@ -93,6 +98,10 @@ final class MixedLoad implements AutoCloseable {
         repeat(
                 "grpc-ordered",
                 number -> order(grpc, () -> grpc.sendFifo("grpc-ordered", Long.toString(number), "key")));
+        apacheNameServers = addresses -> {
+            sender.setNameServers(addresses);
+            receiver.setNameServers("reader", addresses);
+        };
         collect = () -> {
             sender.sent().stream()
                     .filter(sent -> !sent.ok() && !sent.body().equals("0"))
@@ -107,7 +116,12 @@ final class MixedLoad implements AutoCloseable {
         };
     }
 
-    /** Sends message 0 until it is stored. Apache's first lookup fails if it picks a name server that has not started yet. */
+    /** Replaces the name servers of Apache's remoting clients. */
+    void setApacheNameServers(String addresses) {
+        apacheNameServers.accept(addresses);
+    }
+
+    /** Sends message 0 until it is stored, because a new topic reaches the name servers after its creation. */
     private static void awaitRoute(Sender sender, String topic) {
         Inspector.eventually("a route for " + topic).until(() -> {
             sender.send("ordered", topic, 0, 1);
