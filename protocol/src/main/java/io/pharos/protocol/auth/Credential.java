@@ -6,21 +6,21 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A name and the secret that goes with it. Immutable and thread-safe; shows its name and never its secret. */
+/** An access key and its secret key. Immutable and thread-safe. {@link #toString} never reveals the secret. */
 public final class Credential {
     private static final String ALGORITHM = "HmacSHA1";
 
-    /** Finding the provider costs more than signing a short text. */
+    /** Cached per thread, because the provider lookup costs more than signing a short text. */
     private static final ThreadLocal<Mac> MACS = ThreadLocal.withInitial(Credential::newMac);
 
     private final String accessKey;
     private final SecretKeySpec secret;
 
     /**
-     * Creates one.
+     * Creates a credential.
      *
-     * @param accessKey its name; not blank
-     * @param secretKey its secret; not empty
+     * @param accessKey not blank
+     * @param secretKey not empty
      */
     public Credential(String accessKey, String secretKey) {
         if (accessKey.isBlank() || secretKey.isEmpty()) {
@@ -30,12 +30,14 @@ public final class Credential {
         this.secret = new SecretKeySpec(secretKey.getBytes(StandardCharsets.UTF_8), ALGORITHM);
     }
 
-    /** Its name, which everybody may see. */
+    /** The access key, which is not secret. */
     public String accessKey() {
         return accessKey;
     }
 
-    /** The HMAC-SHA1 that is fed with what is to be signed. It is valid until the thread's next call, on any credential. */
+    /**
+     * Returns an HMAC-SHA1 initialized with the secret. It is valid until this thread's next call on any credential.
+     */
     Mac mac() {
         Mac mac = MACS.get();
         try {
@@ -54,7 +56,7 @@ public final class Credential {
         }
     }
 
-    /** A key of 32 bytes for a purpose other than signing. It reveals nothing about the secret. */
+    /** Derives a 32-byte key for a purpose other than signing. The key reveals nothing about the secret. */
     public byte[] deriveKey(String purpose) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -70,7 +72,7 @@ public final class Credential {
         return "credential[" + accessKey + "]";
     }
 
-    /** Whether another credential has the same name and secret, as after a reload of its file. */
+    /** Whether another credential has the same access key and secret key, as after a reload of its file. */
     public boolean matches(Credential other) {
         return accessKey.equals(other.accessKey) && secret.equals(other.secret);
     }

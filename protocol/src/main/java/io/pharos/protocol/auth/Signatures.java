@@ -11,20 +11,20 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signatures of frames: HMAC-SHA1, in Base64, over the values of all ext fields but the signature, in the order of their
- * names, and the body. Source: the original's {@code AclUtils} and {@code AclSigner}.
+ * Signs and verifies frames. The signature is the Base64 HMAC-SHA1 of the ext field values, sorted by field name and
+ * without the signature itself, followed by the body. Source: Apache RocketMQ's {@code AclUtils} and {@code AclSigner}.
  *
- * <p>Code, version, opaque, flags, language and remark are not covered, and nothing keeps a signed request from being
- * sent again: on a network that others can read, use TLS.
+ * <p>Code, version, opaque, flags, language and remark are not signed, and there is no replay protection. Use TLS on a
+ * network that others can read.
  */
 public final class Signatures {
-    /** Names the credential. */
+    /** The ext field that holds the access key. */
     public static final String ACCESS_KEY = "AccessKey";
 
-    /** Holds the signature. */
+    /** The ext field that holds the signature. */
     public static final String SIGNATURE = "Signature";
 
-    /** What the original's clients add after they have signed; its brokers add them before. */
+    /** Apache RocketMQ's clients add these fields after signing. Its brokers add them before signing. */
     private static final Set<String> ZONE_FIELDS = Set.of("__ZONE_NAME", "__ZONE_MODE");
 
     /** Java clients up to 4.9.3 do not sign it. It only caps the number of results of a query. */
@@ -32,7 +32,7 @@ public final class Signatures {
 
     private Signatures() {}
 
-    /** The fields with those that sign them and the body. A signature that is there already is replaced. */
+    /** Returns the fields with the access key and the signature added. An existing signature is replaced. */
     public static ExtFields signed(ExtFields fields, ByteBuffer body, Credential credential) {
         ExtFields.Builder all = ExtFields.builder();
         fields.forEach((name, value) -> {
@@ -46,7 +46,7 @@ public final class Signatures {
         return all.put(SIGNATURE, Base64.getEncoder().encodeToString(signature)).build();
     }
 
-    /** Whether fields and body are signed with a credential. Takes the same time whatever is wrong with a signature. */
+    /** Verifies the signature of the fields and the body. Signatures are compared in constant time. */
     public static boolean areSigned(ExtFields fields, ByteBuffer body, Credential credential) {
         byte[] given = decoded(fields.get(SIGNATURE));
         if (given == null || !credential.accessKey().equals(fields.get(ACCESS_KEY))) {
@@ -58,7 +58,7 @@ public final class Signatures {
                         && MessageDigest.isEqual(given, sign(fields, body, credential, Set.of(UNIQUE_KEY_QUERY))));
     }
 
-    /** Whether bytes are the signature of a text, as gRPC clients sign the date of a call. Takes constant time. */
+    /** Verifies the signature of a text in constant time. gRPC clients sign the date of a call this way. */
     public static boolean isSignatureOf(String text, byte[] signature, Credential credential) {
         return MessageDigest.isEqual(signature, credential.mac().doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
@@ -67,10 +67,10 @@ public final class Signatures {
         return ZONE_FIELDS.stream().anyMatch(name -> fields.get(name) != null);
     }
 
-    private static byte[] sign(ExtFields fields, ByteBuffer body, Credential credential, Set<String> leftOut) {
+    private static byte[] sign(ExtFields fields, ByteBuffer body, Credential credential, Set<String> excluded) {
         TreeMap<String, String> sorted = new TreeMap<>();
         fields.forEach((name, value) -> {
-            if (!name.equals(SIGNATURE) && !leftOut.contains(name)) {
+            if (!name.equals(SIGNATURE) && !excluded.contains(name)) {
                 sorted.put(name, value);
             }
         });
@@ -86,7 +86,7 @@ public final class Signatures {
         }
         try {
             return Base64.getDecoder().decode(signature);
-        } catch (IllegalArgumentException noBase64) {
+        } catch (IllegalArgumentException notBase64) {
             return null;
         }
     }

@@ -6,10 +6,10 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * A request that goes out signed.
+ * A request that is signed when it is encoded.
  *
- * @param request what is asked
- * @param credential that signs it
+ * @param request the request to sign
+ * @param credential the credential to sign it with
  */
 public record SignedRequest(Request request, Credential credential) implements Request {
 

@@ -1,4 +1,4 @@
-/** Signed requests, as the original's clients, brokers and tools sign them. */
+/** Request signatures, compatible with Apache RocketMQ's clients, brokers and tools. */
 @NullMarked
 package io.pharos.protocol.auth;
 

@@ -10,19 +10,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Changes to the attributes of a topic or a group: {@code +name} or {@code name} sets one, {@code -name} takes it away; the
- * others stay. Source: the original's {@code AttributeUtil}, which knows the first and the last form.
+ * Changes to the attributes of a topic or a group: {@code +name} or {@code name} sets one, {@code -name} removes it.
+ * Other attributes are unchanged. Source: Apache RocketMQ's {@code AttributeUtil}, which supports the first and the
+ * last form.
  */
 public final class AttributeChanges {
     private AttributeChanges() {}
 
     /**
-     * Makes changes.
+     * Returns the attributes after the changes.
      *
-     * @param what has the attributes, for refusals
-     * @param allowed the values that each attribute may be given, by name; one that is not named cannot be set. What is set
-     *     already may be said again
-     * @throws RequestFailed 29 naming the attribute and what is possible
+     * @param what the topic or group, for error messages
+     * @param allowed the allowed values by attribute name. Other attributes cannot be set, but repeating an attribute's
+     *     current value is always allowed
+     * @throws RequestFailed with code 29, naming the attribute and the allowed values
      */
     public static Map<String, String> apply(
             String what, Map<String, String> current, Map<String, String> changes, Map<String, Set<String>> allowed) {
@@ -36,7 +37,7 @@ public final class AttributeChanges {
             }
             if (removes) {
                 if (changed.remove(name) == null) {
-                    throw refused(what, name, "it is not set, so it cannot be taken away");
+                    throw refused(what, name, "it is not set, so it cannot be removed");
                 }
             } else if (!value.equals(current.get(name))) {
                 check(what, name, value, allowed);
@@ -53,8 +54,8 @@ public final class AttributeChanges {
                     what,
                     name,
                     allowed.isEmpty()
-                            ? "this broker has no use for any"
-                            : "this broker has no use for it; it knows " + new TreeSet<>(allowed.keySet()));
+                            ? "this broker supports none"
+                            : "this broker does not support it; it supports " + new TreeSet<>(allowed.keySet()));
         }
         if (!values.contains(value)) {
             throw refused(

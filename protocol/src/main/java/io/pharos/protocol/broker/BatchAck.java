@@ -61,7 +61,7 @@ public record BatchAck(String brokerName, List<Entry> entries) implements Reques
     private static BatchAck decode(Command command) {
         String[] brokerName = {""};
         List<Entry> entries = new ArrayList<>();
-        int[] room = {MAX_MESSAGES};
+        int[] remaining = {MAX_MESSAGES};
         if (command.body().hasRemaining()) {
             Json.read(WHAT, command.body(), json -> {
                 Json.object(WHAT, json, (name, value) -> {
@@ -69,8 +69,8 @@ public record BatchAck(String brokerName, List<Entry> entries) implements Reques
                         case "brokerName" -> brokerName[0] = Objects.requireNonNullElse(Json.text(value), "");
                         case "acks" ->
                             Json.list(WHAT, value, element -> {
-                                Entry entry = readEntry(JsonFields.read(WHAT, element), room[0]);
-                                room[0] -= Math.max(1, entry.offsets.size());
+                                Entry entry = readEntry(JsonFields.read(WHAT, element), remaining[0]);
+                                remaining[0] -= Math.max(1, entry.offsets.size());
                                 entries.add(entry);
                             });
                         default -> value.skipChildren();
@@ -82,9 +82,9 @@ public record BatchAck(String brokerName, List<Entry> entries) implements Reques
         return new BatchAck(brokerName[0], entries);
     }
 
-    private static Entry readEntry(JsonFields fields, int room) {
+    private static Entry readEntry(JsonFields fields, int remaining) {
         BitSet bits = BitSet.valueOf(Base64.getDecoder().decode(fields.text("b", "bitSet")));
-        if (Math.max(1, bits.cardinality()) > room) {
+        if (Math.max(1, bits.cardinality()) > remaining) {
             throw Json.refused(WHAT, "it names more than " + MAX_MESSAGES + " messages; send several requests");
         }
         long start = fields.number("so", "startOffset");

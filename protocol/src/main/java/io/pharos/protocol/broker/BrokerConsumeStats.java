@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far all groups are: the answer to GET_BROKER_CONSUME_STATS (317). Immutable. Source: the original's {@code
- * ConsumeStatsList}.
+ * The consumer progress of all groups: the response to GET_BROKER_CONSUME_STATS (317). Immutable. Source: Apache
+ * RocketMQ's {@code ConsumeStatsList}.
  *
- * @param groups the topics of each group, one element for each
- * @param brokerAddr of the answering broker; null for not said
- * @param totalLag messages not consumed
- * @param totalInFlight messages got and not consumed
+ * @param groups the progress by group, with one element per topic
+ * @param brokerAddr of the responding broker; null if absent
+ * @param totalLag messages not yet consumed
+ * @param totalInFlight messages pulled but not yet consumed
  */
 public record BrokerConsumeStats(
         SortedMap<String, List<ConsumeStats>> groups,
@@ -29,12 +29,10 @@ public record BrokerConsumeStats(
         long totalInFlight) {
     private static final String WHAT = "broker consume stats";
 
-    /** Copies the map. */
     public BrokerConsumeStats {
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -59,9 +57,9 @@ public record BrokerConsumeStats(
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static BrokerConsumeStats decode(ByteBuffer body) {
         return ObjectKeys.read(WHAT, body, json -> {

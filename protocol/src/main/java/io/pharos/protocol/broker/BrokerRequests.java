@@ -42,9 +42,9 @@ import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.VerifyTier;
 import java.util.List;
 
-/** All requests that a broker answers or sends, for tables and tests that must not leave one out. */
+/** All requests that a broker handles or sends, for tables and tests that must cover every request. */
 public final class BrokerRequests {
-    /** In the order of their codes. */
+    /** The requests, ordered by code. */
     public static final List<RequestSpec<?>> ALL = List.of(
             SendMessage.LONG,
             PullMessage.SPEC,

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What was counted: the answer to VIEW_BROKER_STATS_DATA (315). Source: the original's {@code BrokerStatsData}.
+ * Counter statistics: the response to VIEW_BROKER_STATS_DATA (315). Source: Apache RocketMQ's {@code BrokerStatsData}.
  *
  * @param minute in about the last minute
  * @param hour in about the last hour
@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 public record BrokerStats(Item minute, Item hour, Item day) {
     private static final String WHAT = "broker stats";
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -29,9 +28,9 @@ public record BrokerStats(Item minute, Item hour, Item day) {
     }
 
     /**
-     * Reads a body; what is missing counts as nothing.
+     * Decodes a body. Missing values are 0.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static BrokerStats decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
@@ -49,14 +48,14 @@ public record BrokerStats(Item minute, Item hour, Item day) {
     }
 
     /**
-     * What was counted in a time. Source: the original's {@code BrokerStatsItem}.
+     * The statistics of one period. Source: Apache RocketMQ's {@code BrokerStatsItem}.
      *
-     * @param sum what was counted
-     * @param tps of that per second
-     * @param average of that per event
+     * @param sum the total
+     * @param tps the total per second
+     * @param average the total per event
      */
     public record Item(long sum, double tps, double average) {
-        /** Nothing was counted. */
+        /** A period without events. */
         public static final Item NOTHING = new Item(0, 0, 0);
 
         private void write(JsonGenerator json, String name) throws IOException {

@@ -8,13 +8,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CHECK_CLIENT_CONFIG (46): a client asks before it starts whether a subscription that is not by tags is understood.
+ * CHECK_CLIENT_CONFIG (46): before it starts, a client checks that the broker supports a subscription with a non-tag
+ * filter.
  *
- * <p>Answers: 0; 1 when the way to filter is not supported; 23 when the expression is wrong. Source: the original's {@code
- * CheckClientRequestBody} and {@code ClientManageProcessor}.
+ * <p>Responses: 0; 1 if the filter type is not supported; 23 if the expression is invalid. Source: Apache RocketMQ's
+ * {@code CheckClientRequestBody} and {@code ClientManageProcessor}.
  *
- * @param clientId null when not said
- * @param group null when not said
+ * @param clientId null if absent
+ * @param group null if absent
  * @param namespace null for none
  * @param subscription null when there is nothing to check
  */
@@ -24,7 +25,6 @@ public record CheckClientConfig(
         @Nullable String namespace,
         @Nullable Subscription subscription)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CheckClientConfig> SPEC =
             new RequestSpec<>(46, "CHECK_CLIENT_CONFIG", CheckClientConfig::decode);
 

@@ -30,7 +30,6 @@ public record CheckTransactionState(
         String offsetMessageId,
         ByteBuffer body)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CheckTransactionState> SPEC =
             new RequestSpec<>(39, "CHECK_TRANSACTION_STATE", CheckTransactionState::decode);
 

@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection to a broker, as administrators see it. Source: the original's {@code Connection}.
+ * A client's connection to a broker, as administrators see it. Source: Apache RocketMQ's {@code Connection}.
  *
- * @param clientId the client's own
+ * @param clientId the id that the client reported
  * @param address {@code ip:port}
  * @param language name of one of {@link io.pharos.protocol.frame.Language}
- * @param version ordinal of the client's release in the original's list
+ * @param version the ordinal of the client's release in Apache RocketMQ's version list
  */
 public record ClientConnection(
         @Nullable String clientId,

@@ -8,19 +8,18 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CLONE_GROUP_OFFSET (314): gives a group the offsets of another.
+ * CLONE_GROUP_OFFSET (314): copies the consumer offsets of one group to another.
  *
- * <p>Answers: 0 with a remark that says how much was copied, 17 for an unknown topic. Source: the original's {@code
- * CloneGroupOffsetRequestHeader}.
+ * <p>Responses: 0 with a remark that says how much was copied; 17 for an unknown topic. Source: Apache RocketMQ's
+ * {@code CloneGroupOffsetRequestHeader}.
  *
  * @param srcGroup not blank
- * @param destGroup not blank; need not be known
- * @param topic the one topic to copy for; null or blank for all of the source
- * @param offline whether topics count that the online members of the source do not subscribe
+ * @param destGroup not blank; need not exist
+ * @param topic the topic to copy; null or blank for all topics of the source group
+ * @param offline whether to include topics that the online members of the source group do not subscribe to
  */
 public record CloneGroupOffset(
         String srcGroup, String destGroup, @Nullable String topic, boolean offline) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CloneGroupOffset> SPEC =
             new RequestSpec<>(314, "CLONE_GROUP_OFFSET", CloneGroupOffset::decode);
 

@@ -14,19 +14,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223): an administrator has the broker ask the members of a group, by {@link
- * GetConsumerStatus}, how far they are in a topic.
+ * INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223): an administrator collects the offsets of a group's members in a topic.
+ * The broker sends {@link GetConsumerStatus} to the members.
  *
- * <p>Answers: 0 with {@link Answer} as the body; 1 when nobody is online. Source: the original's {@code
- * GetConsumerStatusRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} as the body; 1 if no member is online. Source: Apache RocketMQ's
+ * {@code GetConsumerStatusRequestHeader}.
  *
  * @param topic not blank
  * @param group not blank
- * @param clientId of the one member to ask; null or empty for all
+ * @param clientId the member to query; null or empty for all
  */
 public record CollectConsumerStatus(
         String topic, String group, @Nullable String clientId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CollectConsumerStatus> SPEC =
             new RequestSpec<>(223, "INVOKE_BROKER_TO_GET_CONSUMER_STATUS", CollectConsumerStatus::decode);
 
@@ -50,19 +49,17 @@ public record CollectConsumerStatus(
     }
 
     /**
-     * Body of the answer. Immutable. Source: the original's {@code GetConsumerStatusBody}.
+     * Body of the response. Immutable. Source: Apache RocketMQ's {@code GetConsumerStatusBody}.
      *
      * @param offsets by client id and queue
      */
     public record Answer(SortedMap<String, SortedMap<MessageQueue, Long>> offsets) {
         private static final String WHAT = "consumer status";
 
-        /** Copies the map. */
         public Answer {
             offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -78,7 +75,6 @@ public record CollectConsumerStatus(
             });
         }
 
-        /** Reads the body. */
         public static Answer decode(ByteBuffer body) {
             return ObjectKeys.read(WHAT, body, json -> {
                 SortedMap<String, SortedMap<MessageQueue, Long>> clients = new TreeMap<>();
@@ -99,9 +95,9 @@ public record CollectConsumerStatus(
         }
 
         /**
-         * Reads what one client answers to {@link GetConsumerStatus}.
+         * Decodes one client's response to {@link GetConsumerStatus}.
          *
-         * @throws io.pharos.protocol.frame.RequestFailed when it is no such body
+         * @throws io.pharos.protocol.frame.RequestFailed if the body is malformed
          */
         public static SortedMap<MessageQueue, Long> decodeClient(ByteBuffer body) {
             return ObjectKeys.read(WHAT, body, json -> {

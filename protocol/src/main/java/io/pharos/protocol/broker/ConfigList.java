@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A body that is an object with one list of settings.
+ * A JSON body that holds one list of configurations.
  *
- * @param member name of the list; others are passed over
- * @param things what it lists, for refusals
+ * @param member the field name of the list; other fields are skipped
+ * @param elementName what the list contains, for error messages
  */
-record ConfigList(String member, String things) {
-    private static final int MOST = 100_000;
+record ConfigList(String member, String elementName) {
+    private static final int MAX_ELEMENTS = 100_000;
 
     /** Writes one element. */
     interface Writer<T> {
@@ -22,9 +22,9 @@ record ConfigList(String member, String things) {
     }
 
     /**
-     * Reads the list, of at most 100,000.
+     * Reads the list, which may have at most 100,000 elements.
      *
-     * @param what the request, for refusals
+     * @param what the request name, for error messages
      */
     <T> List<T> read(String what, ByteBuffer body, Json.Reading<T> element) {
         return Json.read(what, body, json -> {
@@ -36,8 +36,10 @@ record ConfigList(String member, String things) {
                 }
                 Json.list(what, value, current -> {
                     all.add(element.from(current));
-                    if (all.size() > MOST) {
-                        throw Json.refused(what, "it names more than " + MOST + " " + things + "; send several lists");
+                    if (all.size() > MAX_ELEMENTS) {
+                        throw Json.refused(
+                                what,
+                                "it names more than " + MAX_ELEMENTS + " " + elementName + "; send several lists");
                     }
                 });
             });

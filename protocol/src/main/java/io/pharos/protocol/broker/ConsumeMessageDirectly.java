@@ -9,17 +9,18 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CONSUME_MESSAGE_DIRECTLY (309): an administrator has a consumer consume one message now, through the broker that has it.
+ * CONSUME_MESSAGE_DIRECTLY (309): an administrator makes a consumer consume one message immediately, through the broker
+ * that stores it.
  *
- * <p>Answers: the client's as it is, a {@code ConsumeMessageDirectlyResult} in its body; 1 when the client is not there, 207
- * when it does not answer. Source: the original's {@code ConsumeMessageDirectlyResultRequestHeader} and {@code
- * AdminBrokerProcessor}.
+ * <p>Responses: the client's response unchanged, with a {@code ConsumeMessageDirectlyResult} as the body; 1 if the
+ * client is not connected; 207 if it does not respond. Source: Apache RocketMQ's
+ * {@code ConsumeMessageDirectlyResultRequestHeader} and {@code AdminBrokerProcessor}.
  *
  * @param consumerGroup not blank
- * @param clientId null when not said
- * @param msgId see {@link io.pharos.protocol.message.MessageId}; null when not said
+ * @param clientId null if absent
+ * @param msgId see {@link io.pharos.protocol.message.MessageId}; null if absent
  * @param brokerName added by the broker
- * @param topic null when not said
+ * @param topic null if absent
  * @param topicSysFlag added by the broker
  * @param groupSysFlag added by the broker
  * @param body the stored record, added by the broker; else empty
@@ -34,7 +35,6 @@ public record ConsumeMessageDirectly(
         @Nullable Integer groupSysFlag,
         ByteBuffer body)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ConsumeMessageDirectly> SPEC =
             new RequestSpec<>(309, "CONSUME_MESSAGE_DIRECTLY", ConsumeMessageDirectly::decode);
 

@@ -11,16 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far a group is: the answer to GET_CONSUME_STATS (208) and a part of that to 317. Immutable. Source: the original's
- * {@code ConsumeStats}.
+ * The consumer progress of a group: the response to GET_CONSUME_STATS (208), and part of the response to 317.
+ * Immutable. Source: Apache RocketMQ's {@code ConsumeStats}.
  *
  * @param queues by queue
- * @param consumeTps messages that the group gets; per second
+ * @param consumeTps messages delivered to the group per second
  */
 public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double consumeTps) {
     private static final String WHAT = "consume stats";
 
-    /** Copies the map. */
     public ConsumeStats {
         queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
     }
@@ -32,22 +31,21 @@ public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double cons
                 .sum();
     }
 
-    /** Messages that the group has got and not consumed, over all queues. */
+    /** Messages that the group has pulled but not yet consumed, over all queues. */
     public long inFlight() {
         return queues.values().stream()
                 .mapToLong(progress -> progress.pullOffset - progress.consumerOffset)
                 .sum();
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(this::write);
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static ConsumeStats decode(ByteBuffer body) {
         return ObjectKeys.read(WHAT, body, ConsumeStats::read);
@@ -75,12 +73,12 @@ public record ConsumeStats(SortedMap<MessageQueue, Progress> queues, double cons
     }
 
     /**
-     * How far the group is in a queue. Source: the original's {@code OffsetWrapper}.
+     * The progress of the group in one queue. Source: Apache RocketMQ's {@code OffsetWrapper}.
      *
-     * @param brokerOffset of the next message to come
+     * @param brokerOffset of the next message to be stored
      * @param consumerOffset of the next message to consume
-     * @param pullOffset of the next message to get
-     * @param lastMillis when the newest consumed message was stored; 0 when that cannot be told
+     * @param pullOffset of the next message to pull
+     * @param lastMillis the store time of the newest consumed message; 0 if unknown
      */
     public record Progress(long brokerOffset, long consumerOffset, long pullOffset, long lastMillis) {
         private static void write(JsonGenerator json, Progress progress) throws IOException {

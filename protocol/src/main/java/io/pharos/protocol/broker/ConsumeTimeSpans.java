@@ -10,21 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * From when to when the messages of queues are: the answer to QUERY_CONSUME_TIME_SPAN (303). Immutable. Source: the
- * original's {@code QueryConsumeTimeSpanBody}; its spans also tell their times as texts, which readers make for
- * themselves.
+ * The time ranges of queues: the response to QUERY_CONSUME_TIME_SPAN (303). Immutable. Source: Apache RocketMQ's
+ * {@code QueryConsumeTimeSpanBody}. Its spans also carry the times as strings, which readers derive themselves.
  *
- * @param spans one for each queue
+ * @param spans one per queue
  */
 public record ConsumeTimeSpans(List<Span> spans) {
     private static final String WHAT = "consume time spans";
 
-    /** Copies the list. */
     public ConsumeTimeSpans {
         spans = List.copyOf(spans);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -38,9 +35,9 @@ public record ConsumeTimeSpans(List<Span> spans) {
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static ConsumeTimeSpans decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
@@ -57,13 +54,12 @@ public record ConsumeTimeSpans(List<Span> spans) {
     }
 
     /**
-     * The times of a queue in wall-clock milliseconds, -1 for what cannot be told. Source: the original's {@code
-     * QueueTimeSpan}.
+     * The times of a queue in epoch milliseconds, or -1 if unknown. Source: Apache RocketMQ's {@code QueueTimeSpan}.
      *
-     * @param minMillis when the oldest message was stored
-     * @param maxMillis when the newest one was
-     * @param consumeMillis when the newest consumed one was
-     * @param delayMillis for how long the next message waits for the group; a duration, 0 when none waits
+     * @param minMillis the store time of the oldest message
+     * @param maxMillis the store time of the newest message
+     * @param consumeMillis the store time of the newest consumed message
+     * @param delayMillis how long the group's next message has been waiting; 0 if there is none
      */
     public record Span(MessageQueue queue, long minMillis, long maxMillis, long consumeMillis, long delayMillis) {
         private void write(JsonGenerator json) throws IOException {

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a consumer group: the answer to GET_CONSUMER_CONNECTION_LIST (203). Immutable. Source: the original's
- * {@code ConsumerConnection}; {@code findings} is an addition that the original's readers skip.
+ * The members of a consumer group: the response to GET_CONSUMER_CONNECTION_LIST (203). Immutable. Source: Apache
+ * RocketMQ's {@code ConsumerConnection}; {@code findings} is an addition that Apache RocketMQ's readers skip.
  *
  * @param connections of the members
  * @param subscriptions of the group by topic; where members differ, the newest
- * @param consumeType see {@link Membership}; of the member that said something last
+ * @param consumeType see {@link Membership}; from the member that reported last
  * @param messageModel see {@link Membership}
  * @param consumeFromWhere see {@link Membership}
- * @param findings sentences on what is wrong in the group; empty for nothing, and then not written
+ * @param findings descriptions of problems in the group; omitted from the body if empty
  */
 public record ConsumerConnections(
         List<ClientConnection> connections,
@@ -32,19 +32,17 @@ public record ConsumerConnections(
         List<String> findings) {
     private static final String WHAT = "consumer connections";
 
-    /** Copies the collections. */
     public ConsumerConnections {
         connections = List.copyOf(connections);
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
         findings = List.copyOf(findings);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
             ClientConnection.writeAll(json, connections);
-            Membership.writeWays(json, consumeType, messageModel, consumeFromWhere, null);
+            Membership.writeConsumeSettings(json, consumeType, messageModel, consumeFromWhere, null);
             Texts.writeFindings(json, findings);
             json.writeObjectFieldStart("subscriptionTable");
             for (Map.Entry<String, Subscription> entry : subscriptions.entrySet()) {
@@ -56,12 +54,11 @@ public record ConsumerConnections(
         });
     }
 
-    /** Reads a body. */
     public static ConsumerConnections decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             Parts parts = new Parts();
-            Json.object(WHAT, json, parts::take);
-            return parts.whole();
+            Json.object(WHAT, json, parts::readField);
+            return parts.build();
         });
     }
 
@@ -73,7 +70,7 @@ public record ConsumerConnections(
         private @Nullable String consumeFromWhere;
         private final List<String> findings = new ArrayList<>();
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "connectionSet" -> connections = ClientConnection.readAll(value);
                 case "subscriptionTable" ->
@@ -85,7 +82,7 @@ public record ConsumerConnections(
             }
         }
 
-        ConsumerConnections whole() {
+        ConsumerConnections build() {
             return new ConsumerConnections(
                     connections, subscriptions, consumeType, messageModel, consumeFromWhere, findings);
         }

@@ -14,16 +14,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The offsets of all groups: the answer to GET_ALL_CONSUMER_OFFSET (43) and, with the resets, the content of {@code
- * consumerOffset.json}. Immutable but for the inner maps, which the receiver does not change.
+ * The offsets of all groups: the response to GET_ALL_CONSUMER_OFFSET (43) and, with the resets, the content of
+ * {@code consumerOffset.json}. Immutable except for the inner maps, which the receiver does not change.
  *
- * <p>{@code {"dataVersion":{...},"offsetTable":{"T@G":{0:12}}}}. Source: the original's {@code
- * ConsumerOffsetSerializeWrapper} and {@code ConsumerOffsetManager}. The resets are this program's own member; a stock
- * broker skips it, which it can do because the numbers in there are quoted.
+ * <p>{@code {"dataVersion":{...},"offsetTable":{"T@G":{0:12}}}}. Source: Apache RocketMQ's
+ * {@code ConsumerOffsetSerializeWrapper} and {@code ConsumerOffsetManager}. The resets are a Pharos extension. An
+ * Apache RocketMQ broker can skip that field because its numeric keys are quoted.
  *
- * @param dataVersion moves with the offsets; {@link DataVersion#NONE} when not said
+ * @param dataVersion changes with the offsets; {@link DataVersion#NONE} if absent
  * @param offsets by {@code topic@group} and queue
- * @param resets that wait for their consumer, in the same form
+ * @param resets offset resets that are pending for a consumer, in the same form
  */
 public record ConsumerOffsets(
         DataVersion dataVersion,
@@ -32,13 +32,12 @@ public record ConsumerOffsets(
     private static final String WHAT = "consumer offsets";
     private static final String RESETS = "resetOffsetTable";
 
-    /** Guards the outer maps against changes. */
+    /** Makes the outer maps unmodifiable. */
     public ConsumerOffsets {
         offsets = Collections.unmodifiableSortedMap(offsets);
         resets = Collections.unmodifiableSortedMap(resets);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -70,9 +69,9 @@ public record ConsumerOffsets(
     }
 
     /**
-     * Reads a body or a file. Missing members are empty, others are skipped.
+     * Decodes a body or a file. Missing fields are empty, and unknown fields are skipped.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static ConsumerOffsets decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {

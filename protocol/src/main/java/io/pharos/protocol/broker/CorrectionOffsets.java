@@ -8,20 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The lowest offsets of the groups of a topic: the answer to QUERY_CORRECTION_OFFSET (308). Immutable. Source: the
- * original's {@code QueryCorrectionOffsetBody}.
+ * The lowest offsets of the groups of a topic: the response to QUERY_CORRECTION_OFFSET (308). Immutable. Source: Apache
+ * RocketMQ's {@code QueryCorrectionOffsetBody}.
  *
- * @param offsets by queue number
+ * @param offsets by queue id
  */
 public record CorrectionOffsets(SortedMap<Integer, Long> offsets) {
     private static final String WHAT = "correction offsets";
 
-    /** Copies the map. */
     public CorrectionOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -32,9 +30,9 @@ public record CorrectionOffsets(SortedMap<Integer, Long> offsets) {
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static CorrectionOffsets decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {

@@ -8,12 +8,11 @@ import java.nio.ByteBuffer;
 /**
  * UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200): creates a subscription group or changes its settings.
  *
- * <p>Answers: 0; 29 naming what is wrong with it. Source: the original's {@code AdminBrokerProcessor}.
+ * <p>Responses: 0; 29 naming the invalid setting. Source: Apache RocketMQ's {@code AdminBrokerProcessor}.
  *
- * @param group its attributes are changes, see there
+ * @param group its attributes are changes; see {@link GroupConfig}
  */
 public record CreateGroup(GroupConfig group) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CreateGroup> SPEC =
             new RequestSpec<>(200, "UPDATE_AND_CREATE_SUBSCRIPTIONGROUP", CreateGroup::decode);
 

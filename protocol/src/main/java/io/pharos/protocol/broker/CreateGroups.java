@@ -7,21 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): creates subscription groups or changes their settings, all of them or
- * none.
+ * UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): creates subscription groups or changes their settings, atomically.
  *
- * <p>Answers: as {@link CreateGroup}. Source: the original's {@code SubscriptionGroupList}.
+ * <p>Responses: as {@link CreateGroup}. Source: Apache RocketMQ's {@code SubscriptionGroupList}.
  *
  * @param groups their attributes are changes; at most 100,000
  */
 public record CreateGroups(List<GroupConfig> groups) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CreateGroups> SPEC =
             new RequestSpec<>(225, "UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST", CreateGroups::decode);
 
     private static final ConfigList LIST = new ConfigList("groupConfigList", "groups");
 
-    /** Copies the list. */
     public CreateGroups {
         groups = List.copyOf(groups);
     }

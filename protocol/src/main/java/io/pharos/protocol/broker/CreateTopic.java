@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * UPDATE_AND_CREATE_TOPIC (17): creates a topic or changes its settings.
  *
- * <p>Answers: 0; 29 naming what is wrong with it. Source: the original's {@code CreateTopicRequestHeader}.
+ * <p>Responses: 0; 29 naming the invalid setting. Source: Apache RocketMQ's {@code CreateTopicRequestHeader}.
  *
- * @param topic its attributes are changes: {@code +name} or {@code name} sets one, {@code -name} takes it away
+ * @param topic its attributes are changes: {@code +name} or {@code name} sets one, {@code -name} removes it
  * @param defaultTopic may be empty; no server uses it
- * @param force null when not said; no server uses it
+ * @param force null if absent; no server uses it
  */
 public record CreateTopic(
         TopicConfig topic, String defaultTopic, @Nullable Boolean force) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CreateTopic> SPEC =
             new RequestSpec<>(17, "UPDATE_AND_CREATE_TOPIC", CreateTopic::decode);
 
@@ -60,8 +59,8 @@ public record CreateTopic(
                 throw Json.refused(
                         SPEC.name(),
                         "attributes has [" + Quoted.bounded(change)
-                                + "]; write +name=value to set one, -name to take it"
-                                + " away, and commas between them");
+                                + "]; write +name=value to set one, -name to remove it,"
+                                + " and commas between them");
             }
             if (attributes.put(name, equals < 0 ? "" : change.substring(equals + 1)) != null) {
                 throw Json.refused(SPEC.name(), "attributes names [" + Quoted.bounded(name) + "] twice");

@@ -10,20 +10,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * UPDATE_AND_CREATE_TOPIC_LIST (18): creates topics or changes their settings, all of them or none.
+ * UPDATE_AND_CREATE_TOPIC_LIST (18): creates topics or changes their settings, atomically.
  *
- * <p>Answers: as {@link CreateTopic}. Source: the original's {@code CreateTopicListRequestBody}.
+ * <p>Responses: as {@link CreateTopic}. Source: Apache RocketMQ's {@code CreateTopicListRequestBody}.
  *
  * @param topics their attributes are changes, as in {@link CreateTopic}; at most 100,000
  */
 public record CreateTopics(List<TopicConfig> topics) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<CreateTopics> SPEC =
             new RequestSpec<>(18, "UPDATE_AND_CREATE_TOPIC_LIST", CreateTopics::decode);
 
     private static final ConfigList LIST = new ConfigList("topicConfigList", "topics");
 
-    /** Copies the list. */
     public CreateTopics {
         topics = List.copyOf(topics);
     }

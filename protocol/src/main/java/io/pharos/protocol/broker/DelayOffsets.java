@@ -10,21 +10,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far the delayed messages of each level were delivered: the content of {@code delayOffset.json}, and the answer to
- * GET_ALL_DELAY_OFFSET (45). Immutable. Source: the original's {@code DelayOffsetSerializeWrapper}.
+ * The delivery progress of each delay level: the content of {@code delayOffset.json}, and the response to
+ * GET_ALL_DELAY_OFFSET (45). Immutable. Source: Apache RocketMQ's {@code DelayOffsetSerializeWrapper}.
  *
- * @param dataVersion moves with the offsets; {@link DataVersion#NONE} when not said
+ * @param dataVersion changes with the offsets; {@link DataVersion#NONE} if absent
  * @param offsets of the next message, by level
  */
 public record DelayOffsets(DataVersion dataVersion, SortedMap<Integer, Long> offsets) {
     private static final String WHAT = "delay offsets";
 
-    /** Copies the map. */
     public DelayOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -37,9 +35,9 @@ public record DelayOffsets(DataVersion dataVersion, SortedMap<Integer, Long> off
     }
 
     /**
-     * Reads a body or a file. Missing members are empty, others are skipped.
+     * Decodes a body or a file. Missing fields are empty, and unknown fields are skipped.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static DelayOffsets decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {

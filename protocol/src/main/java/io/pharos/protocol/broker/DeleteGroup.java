@@ -9,13 +9,13 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * DELETE_SUBSCRIPTIONGROUP (207): deletes a subscription group.
  *
- * <p>Answers: 0, also for a group that is not there. Source: the original's {@code DeleteSubscriptionGroupRequestHeader}.
+ * <p>Responses: 0, also for a group that does not exist. Source: Apache RocketMQ's
+ * {@code DeleteSubscriptionGroupRequestHeader}.
  *
  * @param groupName not blank
- * @param cleanOffset whether its offsets are to go along; tools say no unless they are told otherwise
+ * @param cleanOffset whether its offsets are deleted too; tools default to false
  */
 public record DeleteGroup(String groupName, boolean cleanOffset) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<DeleteGroup> SPEC =
             new RequestSpec<>(207, "DELETE_SUBSCRIPTIONGROUP", DeleteGroup::decode);
 

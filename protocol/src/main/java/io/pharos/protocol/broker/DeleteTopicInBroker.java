@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * DELETE_TOPIC_IN_BROKER (215): deletes a topic and what belongs to it.
+ * DELETE_TOPIC_IN_BROKER (215): deletes a topic and its data.
  *
- * <p>Answers: 0, also for a topic that is not there; 29 for one of the broker's own. Source: the original's {@code
- * DeleteTopicRequestHeader}.
+ * <p>Responses: 0, also for a topic that does not exist; 29 for a system topic. Source: Apache RocketMQ's
+ * {@code DeleteTopicRequestHeader}.
  *
  * @param topic not blank
  */
 public record DeleteTopicInBroker(String topic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<DeleteTopicInBroker> SPEC =
             new RequestSpec<>(215, "DELETE_TOPIC_IN_BROKER", DeleteTopicInBroker::decode);
 

@@ -34,7 +34,6 @@ public record EndTransaction(
         boolean fromCheck,
         String messageId)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<EndTransaction> SPEC =
             new RequestSpec<>(37, "END_TRANSACTION", EndTransaction::decode);
 

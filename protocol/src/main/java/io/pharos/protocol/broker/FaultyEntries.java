@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Skips a faulty element of a JSON list, so that the other elements still count. */
+/** Skips an invalid element of a JSON list, so that the other elements are still used. */
 final class FaultyEntries {
     private FaultyEntries() {}
 
-    /** Reads the current element; when it is refused, reports that, moves to its end and returns null. */
+    /** Reads the current element. If it is invalid, reports the error, skips to the element's end and returns null. */
     static <T> @Nullable T read(JsonParser json, Json.Reading<T> reading, Consumer<RequestFailed> skipped)
             throws IOException {
         JsonStreamContext context = json.getParsingContext();

@@ -5,10 +5,10 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_ALL_CONSUMER_OFFSET (43): a slave asks for the offsets of all groups. Answers: 0 with {@link ConsumerOffsets} in the body.
+ * GET_ALL_CONSUMER_OFFSET (43): a slave requests the offsets of all groups. Responses: 0 with {@link ConsumerOffsets}
+ * in the body.
  */
 public record GetAllConsumerOffset() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetAllConsumerOffset> SPEC =
             new RequestSpec<>(43, "GET_ALL_CONSUMER_OFFSET", GetAllConsumerOffset::decode);
 

@@ -9,13 +9,12 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201): the settings of all subscription groups, for slaves and administrators.
  *
- * <p>Answers: 0 with {@link Answer} and a {@link GroupTable} as the body. Source: the original's {@code
- * GetAllSubscriptionGroupRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} and a {@link GroupTable} as the body. Source: Apache RocketMQ's
+ * {@code GetAllSubscriptionGroupRequestHeader}.
  *
- * @param page of the groups
+ * @param page the page of groups to return
  */
 public record GetAllGroupConfig(TablePage page) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetAllGroupConfig> SPEC =
             new RequestSpec<>(201, "GET_ALL_SUBSCRIPTIONGROUP_CONFIG", GetAllGroupConfig::decode);
 
@@ -35,13 +34,13 @@ public record GetAllGroupConfig(TablePage page) implements Request {
     }
 
     /**
-     * Header of the answer. Source: the original's {@code GetAllSubscriptionGroupResponseHeader}.
+     * Header of the response. Source: Apache RocketMQ's {@code GetAllSubscriptionGroupResponseHeader}.
      *
      * @param total number of groups of the broker
      */
     public record Answer(int total) {
 
-        /** The header fields. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("totalGroupNum", Integer.toString(total));
         }

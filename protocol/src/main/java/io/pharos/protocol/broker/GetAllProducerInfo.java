@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_ALL_PRODUCER_INFO (328): all producers by group.
  *
- * <p>Answers: 0 with {@link Answer} as the body. Source: the original's {@code GetAllProducerInfoRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} as the body. Source: Apache RocketMQ's {@code GetAllProducerInfoRequestHeader}.
  */
 public record GetAllProducerInfo() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetAllProducerInfo> SPEC =
             new RequestSpec<>(328, "GET_ALL_PRODUCER_INFO", command -> new GetAllProducerInfo());
 
@@ -30,13 +29,13 @@ public record GetAllProducerInfo() implements Request {
     }
 
     /**
-     * A producer. Source: the original's {@code ProducerInfo}.
+     * A producer. Source: Apache RocketMQ's {@code ProducerInfo}.
      *
-     * @param clientId the client's own
+     * @param clientId the id that the client reported
      * @param remote {@code /ip:port}
      * @param language name of one of {@link io.pharos.protocol.frame.Language}
-     * @param version ordinal of the client's release in the original's list
-     * @param lastUpdateMillis when it was heard of last, milliseconds since 1970
+     * @param version the ordinal of the client's release in Apache RocketMQ's version list
+     * @param lastUpdateMillis when the producer was last seen, in epoch milliseconds
      */
     public record Producer(
             @Nullable String clientId,
@@ -46,21 +45,19 @@ public record GetAllProducerInfo() implements Request {
             long lastUpdateMillis) {}
 
     /**
-     * Body of the answer. Source: the original's {@code ProducerTableInfo}.
+     * Body of the response. Source: Apache RocketMQ's {@code ProducerTableInfo}.
      *
      * @param producers by group
      */
     public record Answer(SortedMap<String, List<Producer>> producers) {
         private static final String WHAT = "producer table";
 
-        /** Copies the map. */
         public Answer {
             SortedMap<String, List<Producer>> copy = new TreeMap<>();
             producers.forEach((group, members) -> copy.put(group, List.copyOf(members)));
             producers = Collections.unmodifiableSortedMap(copy);
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -83,7 +80,6 @@ public record GetAllProducerInfo() implements Request {
             });
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 SortedMap<String, List<Producer>> producers = new TreeMap<>();

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 /**
  * GET_ALL_MESSAGE_REQUEST_MODE (402): lists the request modes.
  *
- * <p>Responses: 0 with the table, which is also the content of {@code messageRequestMode.json}. Source: Apache RocketMQ's
- * {@code MessageRequestModeManager}.
+ * <p>Responses: 0 with the table, which is also the content of {@code messageRequestMode.json}. Source: Apache
+ * RocketMQ's {@code MessageRequestModeManager}.
  */
 public record GetAllRequestModes() implements Request {
     public static final RequestSpec<GetAllRequestModes> SPEC =

@@ -12,12 +12,11 @@ import io.pharos.protocol.route.DataVersionCodec;
 /**
  * GET_ALL_TOPIC_CONFIG (21): the settings of all topics, for slaves and administrators.
  *
- * <p>Answers: 0 with {@link Answer}. Source: the original's {@code GetAllTopicConfigRequestHeader}.
+ * <p>Responses: 0 with {@link Answer}. Source: Apache RocketMQ's {@code GetAllTopicConfigRequestHeader}.
  *
- * @param page of the topics
+ * @param page the page of topics to return
  */
 public record GetAllTopicConfig(TablePage page) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetAllTopicConfig> SPEC =
             new RequestSpec<>(21, "GET_ALL_TOPIC_CONFIG", GetAllTopicConfig::decode);
 
@@ -37,20 +36,20 @@ public record GetAllTopicConfig(TablePage page) implements Request {
     }
 
     /**
-     * The answer. Source: the original's {@code GetAllTopicConfigResponseHeader} and {@code
-     * TopicConfigAndMappingSerializeWrapper}.
+     * The response. Source: Apache RocketMQ's {@code GetAllTopicConfigResponseHeader} and
+     * {@code TopicConfigAndMappingSerializeWrapper}.
      *
      * @param total number of topics of the broker
-     * @param table those that were asked for
+     * @param table the requested topics
      */
     public record Answer(int total, TopicTable table) {
 
-        /** The header fields. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("totalTopicNum", Integer.toString(total));
         }
 
-        /** The body. It has no static topics, which a stock slave compares by their version. */
+        /** Encodes the body. It has no static topics, which an Apache RocketMQ slave compares by version. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();

@@ -9,13 +9,12 @@ import io.pharos.protocol.route.DataVersionCodec;
 import java.nio.charset.StandardCharsets;
 
 /**
- * GET_BROKER_CONFIG (26): asks for the effective configuration.
+ * GET_BROKER_CONFIG (26): returns the effective configuration.
  *
- * <p>Answers: 0 with {@link Answer} in the header and lines {@code key=value} as the body. Source: the original's {@code
- * AdminBrokerProcessor} and {@code GetBrokerConfigResponseHeader}.
+ * <p>Responses: 0 with {@link Answer} in the header and lines {@code key=value} as the body. Source: Apache RocketMQ's
+ * {@code AdminBrokerProcessor} and {@code GetBrokerConfigResponseHeader}.
  */
 public record GetBrokerConfig() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetBrokerConfig> SPEC =
             new RequestSpec<>(26, "GET_BROKER_CONFIG", GetBrokerConfig::decode);
 
@@ -29,13 +28,13 @@ public record GetBrokerConfig() implements Request {
     }
 
     /**
-     * What the answer's header says.
+     * Header of the response.
      *
-     * @param version moves with each update; stock tools do not look at it
+     * @param version changes with each update; Apache RocketMQ's tools ignore it
      */
     public record Answer(DataVersion version) {
 
-        /** The header fields. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("version", new String(DataVersionCodec.encode(version), StandardCharsets.UTF_8));
         }

@@ -7,14 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_BROKER_CONSUME_STATS (317): how far all groups are.
+ * GET_BROKER_CONSUME_STATS (317): the consumer progress of all groups.
  *
- * <p>Answers: 0 with {@link BrokerConsumeStats} in the body. Source: the original's {@code GetConsumeStatsInBrokerHeader}.
+ * <p>Responses: 0 with {@link BrokerConsumeStats} in the body. Source: Apache RocketMQ's
+ * {@code GetConsumeStatsInBrokerHeader}.
  *
- * @param isOrder whether only ordered topics count
+ * @param isOrder whether to include only ordered topics
  */
 public record GetBrokerConsumeStats(boolean isOrder) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetBrokerConsumeStats> SPEC =
             new RequestSpec<>(317, "GET_BROKER_CONSUME_STATS", GetBrokerConsumeStats::decode);
 

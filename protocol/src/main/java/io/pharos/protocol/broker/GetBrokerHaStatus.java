@@ -6,12 +6,11 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.json.Json;
 
 /**
- * GET_BROKER_HA_STATUS (907): who replicates the broker's log, and how far they are.
+ * GET_BROKER_HA_STATUS (907): the replicas of the broker's commit log and their progress.
  *
- * <p>Answers: 0 with {@link Answer} as the body. Source: the original's {@code AdminBrokerProcessor}.
+ * <p>Responses: 0 with {@link Answer} as the body. Source: Apache RocketMQ's {@code AdminBrokerProcessor}.
  */
 public record GetBrokerHaStatus() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetBrokerHaStatus> SPEC =
             new RequestSpec<>(907, "GET_BROKER_HA_STATUS", GetBrokerHaStatus::decode);
 
@@ -25,13 +24,12 @@ public record GetBrokerHaStatus() implements Request {
     }
 
     /**
-     * What a master without slaves answers. Source: the original's {@code HARuntimeInfo}.
+     * The response of a master without slaves. Source: Apache RocketMQ's {@code HARuntimeInfo}.
      *
-     * @param logEnd offset behind the last byte of the log
+     * @param logEnd the offset after the last byte of the commit log
      */
     public record Answer(long logEnd) {
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();

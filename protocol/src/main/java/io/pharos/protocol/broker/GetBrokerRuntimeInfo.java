@@ -5,13 +5,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_BROKER_RUNTIME_INFO (28): how the broker fares, as {@code mqadmin brokerStatus} and dashboards show it.
+ * GET_BROKER_RUNTIME_INFO (28): the runtime statistics that {@code mqadmin brokerStatus} and dashboards show.
  *
- * <p>Answers: 0 with a {@link io.pharos.protocol.route.KvTable} as the body. Source: the original's {@code
- * AdminBrokerProcessor}.
+ * <p>Responses: 0 with a {@link io.pharos.protocol.route.KvTable} as the body. Source: Apache RocketMQ's
+ * {@code AdminBrokerProcessor}.
  */
 public record GetBrokerRuntimeInfo() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetBrokerRuntimeInfo> SPEC =
             new RequestSpec<>(28, "GET_BROKER_RUNTIME_INFO", GetBrokerRuntimeInfo::decode);
 

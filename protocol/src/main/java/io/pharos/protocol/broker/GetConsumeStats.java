@@ -8,19 +8,19 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GET_CONSUME_STATS (208): how far a group is in its topics.
+ * GET_CONSUME_STATS (208): the consumer progress of a group in its topics.
  *
- * <p>Answers: 0 with {@link ConsumeStats} in the body. Source: the original's {@code GetConsumeStatsRequestHeader}.
+ * <p>Responses: 0 with {@link ConsumeStats} in the body. Source: Apache RocketMQ's
+ * {@code GetConsumeStatsRequestHeader}.
  *
  * @param consumerGroup not blank
- * @param topic the one topic to tell of; null or blank for all that the group has offsets of
- * @param topicList topics with semicolons between, which go before {@code topic}; null or blank for none
+ * @param topic the topic to report; null or blank for all topics in which the group has offsets
+ * @param topicList semicolon-separated topics, which take precedence over {@code topic}; null or blank for none
  */
 public record GetConsumeStats(
         String consumerGroup,
         @Nullable String topic,
         @Nullable String topicList) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetConsumeStats> SPEC =
             new RequestSpec<>(208, "GET_CONSUME_STATS", GetConsumeStats::decode);
 

@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_CONSUMER_CONNECTION_LIST (203): who consumes in a group.
+ * GET_CONSUMER_CONNECTION_LIST (203): the connected members of a consumer group.
  *
- * <p>Answers: 0 with {@link ConsumerConnections} as the body; 206 when nobody does. Source: the original's {@code
- * GetConsumerConnectionListRequestHeader}.
+ * <p>Responses: 0 with {@link ConsumerConnections} as the body; 206 if there are none. Source: Apache RocketMQ's
+ * {@code GetConsumerConnectionListRequestHeader}.
  *
  * @param consumerGroup not blank
  */
 public record GetConsumerConnectionList(String consumerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetConsumerConnectionList> SPEC =
             new RequestSpec<>(203, "GET_CONSUMER_CONNECTION_LIST", GetConsumerConnectionList::decode);
 

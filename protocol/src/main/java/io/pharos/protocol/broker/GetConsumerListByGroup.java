@@ -11,15 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * GET_CONSUMER_LIST_BY_GROUP (38): the ids of a group's members, among which consumers share out the queues.
+ * GET_CONSUMER_LIST_BY_GROUP (38): the ids of a group's members, which consumers use to rebalance.
  *
- * <p>Answers: 0 with {@link Answer} as the body; 1 when nobody is there. Source: the original's {@code
- * GetConsumerListByGroupRequestHeader} and {@code ConsumerManageProcessor}.
+ * <p>Responses: 0 with {@link Answer} as the body; 1 if there are none. Source: Apache RocketMQ's
+ * {@code GetConsumerListByGroupRequestHeader} and {@code ConsumerManageProcessor}.
  *
  * @param consumerGroup not blank
  */
 public record GetConsumerListByGroup(String consumerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetConsumerListByGroup> SPEC =
             new RequestSpec<>(38, "GET_CONSUMER_LIST_BY_GROUP", GetConsumerListByGroup::decode);
 
@@ -39,24 +38,21 @@ public record GetConsumerListByGroup(String consumerGroup) implements Request {
     }
 
     /**
-     * Body of the answer. Source: the original's {@code GetConsumerListByGroupResponseBody}.
+     * Body of the response. Source: Apache RocketMQ's {@code GetConsumerListByGroupResponseBody}.
      *
-     * @param clientIds of the members, one used twice twice
+     * @param clientIds of the members; an id that two members use appears twice
      */
     public record Answer(List<String> clientIds) {
         private static final String WHAT = "consumer list";
 
-        /** Copies the list. */
         public Answer {
             clientIds = List.copyOf(clientIds);
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Texts.write("consumerIdList", clientIds);
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 List<String> ids = new ArrayList<>();

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * GET_CONSUMER_RUNNING_INFO (307): an administrator asks a broker, which asks the client, how a consumer fares.
+ * GET_CONSUMER_RUNNING_INFO (307): an administrator requests a consumer's runtime state, and the broker forwards the
+ * request to the client.
  *
- * <p>Answers: the client's as it is; 1 when the client is not there, 207 when it does not answer. Source: the original's
- * {@code GetConsumerRunningInfoRequestHeader} and {@code AdminBrokerProcessor}.
+ * <p>Responses: the client's response unchanged; 1 if the client is not connected; 207 if it does not respond. Source:
+ * Apache RocketMQ's {@code GetConsumerRunningInfoRequestHeader} and {@code AdminBrokerProcessor}.
  *
  * @param consumerGroup not blank
  * @param clientId not blank
- * @param stacks whether the stacks of all threads are wanted
+ * @param stacks whether to include the stack traces of all threads
  */
 public record GetConsumerRunningInfo(String consumerGroup, String clientId, boolean stacks) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetConsumerRunningInfo> SPEC =
             new RequestSpec<>(307, "GET_CONSUMER_RUNNING_INFO", GetConsumerRunningInfo::decode);
 

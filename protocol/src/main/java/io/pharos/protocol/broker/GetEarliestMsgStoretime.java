@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_EARLIEST_MSG_STORETIME (32): when the oldest message of a queue was stored.
+ * GET_EARLIEST_MSG_STORETIME (32): the store time of the oldest message in a queue.
  *
- * <p>Answers: 0 with an {@link Answer}. Source: the original's {@code GetEarliestMsgStoretimeRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}. Source: Apache RocketMQ's {@code GetEarliestMsgStoretimeRequestHeader}.
  *
  * @param topic not blank
  * @param queueId 0 or more
  */
 public record GetEarliestMsgStoretime(String topic, int queueId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetEarliestMsgStoretime> SPEC =
             new RequestSpec<>(32, "GET_EARLIEST_MSG_STORETIME", GetEarliestMsgStoretime::decode);
 
@@ -35,18 +34,18 @@ public record GetEarliestMsgStoretime(String topic, int queueId) implements Requ
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param timestamp wall-clock milliseconds; -1 when the queue has no message
      */
     public record Answer(long timestamp) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("GET_EARLIEST_MSG_STORETIME answer", ext)
+            return new Answer(new FieldReader("GET_EARLIEST_MSG_STORETIME response", ext)
                     .number("timestamp", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("timestamp", Long.toString(timestamp));
         }

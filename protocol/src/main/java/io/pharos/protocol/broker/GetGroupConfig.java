@@ -9,13 +9,12 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * GET_SUBSCRIPTIONGROUP_CONFIG (352): the settings of a subscription group.
  *
- * <p>Answers: 0 with a {@link GroupConfig} as the body; 26. Source: the original's {@code
- * GetSubscriptionGroupConfigRequestHeader}.
+ * <p>Responses: 0 with a {@link GroupConfig} as the body; 26. Source: Apache RocketMQ's
+ * {@code GetSubscriptionGroupConfigRequestHeader}.
  *
  * @param group not blank
  */
 public record GetGroupConfig(String group) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetGroupConfig> SPEC =
             new RequestSpec<>(352, "GET_SUBSCRIPTIONGROUP_CONFIG", GetGroupConfig::decode);
 

@@ -9,14 +9,14 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * GET_MAX_OFFSET (30): the offset that the next message of a queue will have.
  *
- * <p>Answers: 0 with an {@link Answer}; an unknown queue has 0. Source: the original's {@code GetMaxOffsetRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}; an unknown queue has 0. Source: Apache RocketMQ's
+ * {@code GetMaxOffsetRequestHeader}.
  *
  * @param topic not blank
  * @param queueId 0 or more
- * @param committed whether only messages count that consumers can see; true when not said
+ * @param committed whether to count only messages that consumers can see; true if absent
  */
 public record GetMaxOffset(String topic, int queueId, boolean committed) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetMaxOffset> SPEC = new RequestSpec<>(30, "GET_MAX_OFFSET", GetMaxOffset::decode);
 
     private static GetMaxOffset decode(Command command) {
@@ -42,18 +42,18 @@ public record GetMaxOffset(String topic, int queueId, boolean committed) impleme
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param offset of the next message to come; 0 or more
+     * @param offset of the next message to be stored; 0 or more
      */
     public record Answer(long offset) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return new Answer(
-                    new FieldReader("GET_MAX_OFFSET answer", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+                    new FieldReader("GET_MAX_OFFSET response", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("offset", Long.toString(offset));
         }

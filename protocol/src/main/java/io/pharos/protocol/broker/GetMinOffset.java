@@ -9,14 +9,13 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * GET_MIN_OFFSET (31): the offset of the oldest message of a queue that was not deleted.
  *
- * <p>Answers: 0 with an {@link Answer}; an unknown queue has 0 and is not created. Source: the original's {@code
- * GetMinOffsetRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}; an unknown queue has 0 and is not created. Source: Apache RocketMQ's
+ * {@code GetMinOffsetRequestHeader}.
  *
  * @param topic not blank
  * @param queueId 0 or more
  */
 public record GetMinOffset(String topic, int queueId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetMinOffset> SPEC = new RequestSpec<>(31, "GET_MIN_OFFSET", GetMinOffset::decode);
 
     private static GetMinOffset decode(Command command) {
@@ -35,18 +34,18 @@ public record GetMinOffset(String topic, int queueId) implements Request {
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param offset of the oldest message; 0 or more
      */
     public record Answer(long offset) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return new Answer(
-                    new FieldReader("GET_MIN_OFFSET answer", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
+                    new FieldReader("GET_MIN_OFFSET response", ext).number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("offset", Long.toString(offset));
         }

@@ -11,15 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * GET_PRODUCER_CONNECTION_LIST (204): who produces in a group.
+ * GET_PRODUCER_CONNECTION_LIST (204): the connected members of a producer group.
  *
- * <p>Answers: 0 with {@link Answer} as the body; 1 when nobody does. Source: the original's {@code
- * GetProducerConnectionListRequestHeader} and {@code AdminBrokerProcessor}.
+ * <p>Responses: 0 with {@link Answer} as the body; 1 if there are none. Source: Apache RocketMQ's
+ * {@code GetProducerConnectionListRequestHeader} and {@code AdminBrokerProcessor}.
  *
  * @param producerGroup not blank
  */
 public record GetProducerConnectionList(String producerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetProducerConnectionList> SPEC =
             new RequestSpec<>(204, "GET_PRODUCER_CONNECTION_LIST", GetProducerConnectionList::decode);
 
@@ -39,22 +38,20 @@ public record GetProducerConnectionList(String producerGroup) implements Request
     }
 
     /**
-     * Body of the answer. Source: the original's {@code ProducerConnection}; {@code findings} is an addition that the
-     * original's readers skip.
+     * Body of the response. Source: Apache RocketMQ's {@code ProducerConnection}; {@code findings} is an addition that
+     * Apache RocketMQ's readers skip.
      *
      * @param connections of the producers
-     * @param findings sentences on what is wrong in the group; empty for nothing, and then not written
+     * @param findings descriptions of problems in the group; omitted from the body if empty
      */
     public record Answer(List<ClientConnection> connections, List<String> findings) {
         private static final String WHAT = "producer connections";
 
-        /** Copies the lists. */
         public Answer {
             connections = List.copyOf(connections);
             findings = List.copyOf(findings);
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -64,7 +61,6 @@ public record GetProducerConnectionList(String producerGroup) implements Request
             });
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 List<ClientConnection> connections = new ArrayList<>();

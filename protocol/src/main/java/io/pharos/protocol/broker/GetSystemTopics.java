@@ -5,13 +5,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_SYSTEM_TOPIC_LIST_FROM_BROKER (305): the names of the topics that are the broker's own.
+ * GET_SYSTEM_TOPIC_LIST_FROM_BROKER (305): the names of the broker's system topics.
  *
- * <p>Answers: 0 with a {@link io.pharos.protocol.route.TopicList} as the body. Source: the original's {@code
- * AdminBrokerProcessor}.
+ * <p>Responses: 0 with a {@link io.pharos.protocol.route.TopicList} as the body. Source: Apache RocketMQ's
+ * {@code AdminBrokerProcessor}.
  */
 public record GetSystemTopics() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetSystemTopics> SPEC =
             new RequestSpec<>(305, "GET_SYSTEM_TOPIC_LIST_FROM_BROKER", GetSystemTopics::decode);
 

@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_TOPIC_CONFIG (351): the settings of a topic.
  *
- * <p>Answers: 0 with a {@link io.pharos.protocol.route.TopicConfig} as the body; 17. Source: the original's {@code
- * GetTopicConfigRequestHeader} and {@code TopicConfigAndQueueMapping}.
+ * <p>Responses: 0 with a {@link io.pharos.protocol.route.TopicConfig} as the body; 17. Source: Apache RocketMQ's
+ * {@code GetTopicConfigRequestHeader} and {@code TopicConfigAndQueueMapping}.
  *
  * @param topic not blank
- * @param lo whether the queues of a static topic are wanted; null when not said
+ * @param lo whether to include the queues of a static topic; null if absent
  */
 public record GetTopicConfig(String topic, @Nullable Boolean lo) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetTopicConfig> SPEC =
             new RequestSpec<>(351, "GET_TOPIC_CONFIG", GetTopicConfig::decode);
 

@@ -7,14 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_TOPIC_STATS_INFO (202): the ends of the queues of a topic.
+ * GET_TOPIC_STATS_INFO (202): the minimum and maximum offsets of a topic's queues.
  *
- * <p>Answers: 0 with {@link TopicStats} in the body, or 17. Source: the original's {@code GetTopicStatsInfoRequestHeader}.
+ * <p>Responses: 0 with {@link TopicStats} in the body, or 17. Source: Apache RocketMQ's
+ * {@code GetTopicStatsInfoRequestHeader}.
  *
  * @param topic not blank
  */
 public record GetTopicStatsInfo(String topic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetTopicStatsInfo> SPEC =
             new RequestSpec<>(202, "GET_TOPIC_STATS_INFO", GetTopicStatsInfo::decode);
 

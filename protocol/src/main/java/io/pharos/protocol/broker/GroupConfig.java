@@ -13,24 +13,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A subscription group. Deeply immutable. Source: the original's {@code SubscriptionGroupConfig}; a member that is missing
- * has its default, and one that is not understood is kept.
+ * The settings of a subscription group. Deeply immutable. Source: Apache RocketMQ's {@code SubscriptionGroupConfig}.
+ * Missing fields get their defaults, and unknown fields are preserved.
  *
  * @param name of the group
  * @param consumeEnable whether it may consume at all
- * @param consumeFromMinEnable accepted and shown
- * @param consumeBroadcastEnable whether it may consume as a broadcast
+ * @param consumeFromMinEnable only stored and reported
+ * @param consumeBroadcastEnable whether it may consume in broadcast mode
  * @param consumeMessageOrderly whether it consumes in order
  * @param retryQueueNums queues of its retry topic; 0 or less for no retries
- * @param retryMaxTimes tries before a message is a dead letter
+ * @param retryMaxTimes attempts before a message becomes a dead letter
  * @param brokerId to consume from
- * @param whichBrokerWhenConsumeSlowly id of the broker to consume from when it is far behind
- * @param notifyConsumerIdsChangedEnable whether its members are told of each other
- * @param groupSysFlag the original's
- * @param consumeTimeoutMinute shown
- * @param attributes in requests these are changes: {@code +name} or {@code name} sets one, {@code -name} takes it away
- * @param others further members by name, as JSON: those of newer brokers, and {@code groupRetryPolicy} and {@code
- *     subscriptionDataSet}, which are for consumers that pop
+ * @param whichBrokerWhenConsumeSlowly id of the broker to consume from when the group lags far behind
+ * @param notifyConsumerIdsChangedEnable whether members are notified when the membership changes
+ * @param groupSysFlag Apache RocketMQ's system flags of the group
+ * @param consumeTimeoutMinute only stored and reported
+ * @param attributes in requests these are changes: {@code +name} or {@code name} sets one, {@code -name} removes it
+ * @param others other fields by name, as raw JSON: those of newer brokers, and {@code groupRetryPolicy} and
+ *     {@code subscriptionDataSet}, which apply to pop consumers
  */
 public record GroupConfig(
         String name,
@@ -53,13 +53,12 @@ public record GroupConfig(
     private static final int DEFAULT_TIMES = 16;
     private static final int DEFAULT_MINUTES = 15;
 
-    /** Copies the maps. */
     public GroupConfig {
         attributes = Map.copyOf(attributes);
         others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
     }
 
-    /** A group with the original's defaults. */
+    /** A group with Apache RocketMQ's defaults. */
     public static GroupConfig of(String name) {
         Fields fields = new Fields();
         fields.name = name;
@@ -67,10 +66,10 @@ public record GroupConfig(
     }
 
     /**
-     * The settings that hold when these are asked for in place of others: the attributes of this one are changes, and of the
-     * further members those stay that it does not name.
+     * Applies this configuration as an update to the previous one. Its attributes are treated as changes, and entries
+     * of {@code others} that it does not name are kept.
      *
-     * @throws RequestFailed 29 for an attribute that this broker has no use for
+     * @throws RequestFailed with code 29 for an attribute that this broker does not support
      */
     public GroupConfig following(GroupConfig before) {
         SortedMap<String, String> kept = new TreeMap<>(before.others);
@@ -92,7 +91,7 @@ public record GroupConfig(
                 kept);
     }
 
-    /** The same with other attributes. */
+    /** Returns a copy with other attributes. */
     public GroupConfig withAttributes(Map<String, String> replacement) {
         return new GroupConfig(
                 name,
@@ -111,21 +110,20 @@ public record GroupConfig(
                 others);
     }
 
-    /** The body that carries one. */
     public byte[] encode() {
         return Json.write(this::write);
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed naming what is wrong with it
+     * @throws RequestFailed if the body is invalid
      */
     public static GroupConfig decode(ByteBuffer body) {
         return Json.read(WHAT, body, GroupConfig::read);
     }
 
-    /** Writes it as a value within a document. */
+    /** Writes this object as a nested JSON value. */
     public void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeObjectFieldStart("attributes");
@@ -157,7 +155,7 @@ public record GroupConfig(
         }
     }
 
-    /** Reads it as a value within a document. */
+    /** Reads a nested JSON value. */
     public static GroupConfig read(JsonParser json) throws IOException {
         Fields fields = new Fields();
         Json.object(WHAT, json, fields::member);
@@ -167,7 +165,7 @@ public record GroupConfig(
         return fields.toConfig();
     }
 
-    /** Collects members. */
+    /** Collects the fields during parsing. */
     private static final class Fields {
         private String name = "";
         private boolean consume = true;

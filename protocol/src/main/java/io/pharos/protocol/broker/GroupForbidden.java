@@ -9,17 +9,16 @@ import io.pharos.protocol.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * UPDATE_AND_GET_GROUP_FORBIDDEN (353): says whether a group may read a topic, after changing it if that is wanted.
+ * UPDATE_AND_GET_GROUP_FORBIDDEN (353): returns, and optionally sets, whether a group may read a topic.
  *
- * <p>Answers: 0 with {@link Answer} as the body. Source: the original's {@code UpdateGroupForbiddenRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} as the body. Source: Apache RocketMQ's {@code UpdateGroupForbiddenRequestHeader}.
  *
  * @param group not blank
  * @param topic not blank
- * @param readable what is to hold from now on; null to leave it
+ * @param readable the new value; null to leave it unchanged
  */
 public record GroupForbidden(
         String group, String topic, @Nullable Boolean readable) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GroupForbidden> SPEC =
             new RequestSpec<>(353, "UPDATE_AND_GET_GROUP_FORBIDDEN", GroupForbidden::decode);
 
@@ -42,10 +41,9 @@ public record GroupForbidden(
                 .build();
     }
 
-    /** Body of the answer. Source: the original's {@code GroupForbidden}. */
+    /** Body of the response. Source: Apache RocketMQ's {@code GroupForbidden}. */
     public record Answer(String group, String topic, boolean readable) {
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();

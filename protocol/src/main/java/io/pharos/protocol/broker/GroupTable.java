@@ -8,17 +8,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * All groups of a broker: the file {@code subscriptionGroup.json} and the answer to GET_ALL_SUBSCRIPTIONGROUP_CONFIG.
+ * All groups of a broker: the file {@code subscriptionGroup.json} and the response to GET_ALL_SUBSCRIPTIONGROUP_CONFIG.
  *
  * @param dataVersion grows with each change
  * @param groups by name
- * @param forbidden by group and topic, bits of permissions taken away
+ * @param forbidden by group and topic, the revoked permission bits
  */
 public record GroupTable(
         DataVersion dataVersion, Map<String, GroupConfig> groups, Map<String, Map<String, Integer>> forbidden) {
     private static final String WHAT = "table of subscription groups";
 
-    /** The document. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -44,9 +43,9 @@ public record GroupTable(
     }
 
     /**
-     * Reads the document.
+     * Decodes the JSON document.
      *
-     * @throws io.pharos.protocol.frame.RequestFailed naming what is wrong with it
+     * @throws io.pharos.protocol.frame.RequestFailed if it is invalid
      */
     public static GroupTable decode(ByteBuffer document) {
         return Json.read(WHAT, document, json -> {

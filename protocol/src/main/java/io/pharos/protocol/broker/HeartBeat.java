@@ -8,19 +8,18 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * HEART_BEAT (34): a client says who it is and to what groups it belongs.
+ * HEART_BEAT (34): a client reports its id and its groups.
  *
- * <p>Answers: 0 with {@link Answer}. Source: the original's {@code HeartbeatRequestHeader} and {@code
- * ClientManageProcessor}.
+ * <p>Responses: 0 with {@link Answer}. Source: Apache RocketMQ's {@code HeartbeatRequestHeader} and
+ * {@code ClientManageProcessor}.
  *
- * @param body a {@link HeartBeatBody}, not read yet
+ * @param body an encoded {@link HeartBeatBody}
  */
 public record HeartBeat(ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<HeartBeat> SPEC =
             new RequestSpec<>(34, "HEART_BEAT", command -> new HeartBeat(command.body()));
 
-    /** A heartbeat to send. */
+    /** Creates a heartbeat to send. */
     public static HeartBeat of(HeartBeatBody body) {
         return new HeartBeat(ByteBuffer.wrap(body.encode()));
     }
@@ -31,13 +30,13 @@ public record HeartBeat(ByteBuffer body) implements Request {
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param supportsSecondVersion whether heartbeats may leave subscriptions out
-     * @param subscriptionsChanged whether the next one must have them
+     * @param supportsSecondVersion whether heartbeats may omit subscriptions
+     * @param subscriptionsChanged whether the next heartbeat must include them
      */
     public record Answer(boolean supportsSecondVersion, boolean subscriptionsChanged) {
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder()
                     .put("IS_SUPPORT_HEART_BEAT_V2", supportsSecondVersion)
@@ -45,9 +44,9 @@ public record HeartBeat(ByteBuffer body) implements Request {
                     .build();
         }
 
-        /** Reads them from an answer. */
-        public static Answer from(Command answer) {
-            FieldReader fields = new FieldReader("answer to HEART_BEAT", answer.ext());
+        /** Decodes the response header. */
+        public static Answer from(Command response) {
+            FieldReader fields = new FieldReader("response to HEART_BEAT", response.ext());
             return new Answer(fields.flag("IS_SUPPORT_HEART_BEAT_V2"), fields.flag("IS_SUB_CHANGE"));
         }
     }

@@ -13,13 +13,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * What a client says of itself in a heartbeat. Immutable. Source: the original's {@code HeartbeatData}.
+ * The body of a client's heartbeat. Immutable. Source: Apache RocketMQ's {@code HeartbeatData}.
  *
  * @param clientId of the client's instance, not empty
  * @param producerGroups in which it produces
  * @param consumerGroups in which it consumes, by name
- * @param fingerprint 0 for the first version of heartbeats; else a hash of the body, which only equality is asked of
- * @param withoutSubscriptions whether subscriptions were left out because they are known; only with a fingerprint
+ * @param fingerprint 0 for version 1 heartbeats; otherwise a hash of the body, which is only compared for equality
+ * @param withoutSubscriptions whether subscriptions are omitted because the broker knows them; only valid with a
+ *     fingerprint
  */
 public record HeartBeatBody(
         String clientId,
@@ -27,24 +28,22 @@ public record HeartBeatBody(
         SortedMap<String, Membership> consumerGroups,
         int fingerprint,
         boolean withoutSubscriptions) {
-    /** Groups of either kind that a client may name. */
+    /** The maximum number of producer groups, and of consumer groups, per client. */
     public static final int MOST_GROUPS = 2_000;
 
     private static final String WHAT = Membership.WHAT;
-    private static final int MOST_SUBSCRIPTIONS = 20_000;
+    private static final int MAX_SUBSCRIPTIONS = 20_000;
 
-    /** Copies the collections. */
     public HeartBeatBody {
         producerGroups = Collections.unmodifiableSortedSet(new TreeSet<>(producerGroups));
         consumerGroups = Collections.unmodifiableSortedMap(new TreeMap<>(consumerGroups));
     }
 
-    /** Whether the client's subscriptions are not in it, but known from an earlier one. */
+    /** Whether the subscriptions are omitted because an earlier heartbeat carried them. */
     public boolean leavesSubscriptionsOut() {
         return fingerprint != 0 && withoutSubscriptions;
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -68,10 +67,10 @@ public record HeartBeatBody(
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed naming what is wrong: no client id, more than 2,000 groups of a kind, 20,000 subscriptions or
-     *     100,000 tags in them, texts that are too long, or no JSON
+     * @throws RequestFailed if the body is not JSON, has no client id, has a string that is too long, or exceeds 2,000
+     *     groups of one kind, 20,000 subscriptions or 100,000 tags
      */
     public static HeartBeatBody decode(ByteBuffer body) {
         return decode(body, fault -> {
@@ -80,16 +79,16 @@ public record HeartBeatBody(
     }
 
     /**
-     * Reads a body without its faulty groups and subscriptions.
+     * Decodes a body and skips its invalid groups and subscriptions.
      *
-     * @param skipped receives the fault of each such entry; it may throw it to refuse the whole body
-     * @throws RequestFailed when the body is no JSON, has no client id, or exceeds a limit of the whole client
+     * @param skipped receives the error of each invalid entry; it may throw the error to reject the whole body
+     * @throws RequestFailed if the body is not JSON, has no client id, or exceeds a per-client limit
      */
     public static HeartBeatBody decode(ByteBuffer body, Consumer<RequestFailed> skipped) {
         return Json.read(WHAT, body, json -> {
             Parts parts = new Parts(skipped);
-            Json.object(WHAT, json, parts::take);
-            return parts.whole();
+            Json.object(WHAT, json, parts::readField);
+            return parts.build();
         });
     }
 
@@ -100,14 +99,14 @@ public record HeartBeatBody(
         private int subscriptions;
         private int tags;
         private int fingerprint;
-        private boolean without;
+        private boolean withoutSubscriptions;
         private final Consumer<RequestFailed> skipped;
 
         Parts(Consumer<RequestFailed> skipped) {
             this.skipped = skipped;
         }
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "clientID" -> {
                     String text = BoundedText.name(WHAT, "clientID", value);
@@ -116,7 +115,7 @@ public record HeartBeatBody(
                 case "consumerDataSet" -> Json.list(WHAT, value, this::consumer);
                 case "producerDataSet" -> Json.list(WHAT, value, this::producer);
                 case "heartbeatFingerprint" -> fingerprint = Json.integer(WHAT, value);
-                case "withoutSub" -> without = Json.flag(value);
+                case "withoutSub" -> withoutSubscriptions = Json.flag(value);
                 default -> value.skipChildren();
             }
         }
@@ -127,14 +126,14 @@ public record HeartBeatBody(
                 return;
             }
             consumers.put(membership.group(), membership);
-            bound("consumer", consumers.size());
+            checkGroupCount("consumer", consumers.size());
             tags += membership.tags();
-            Membership.boundTags(tags);
+            Membership.checkTagCount(tags);
             subscriptions += membership.subscriptions().size();
-            if (subscriptions > MOST_SUBSCRIPTIONS) {
+            if (subscriptions > MAX_SUBSCRIPTIONS) {
                 throw Json.refused(
                         WHAT,
-                        "a client may have " + MOST_SUBSCRIPTIONS + " subscriptions; spread them over several clients");
+                        "a client may have " + MAX_SUBSCRIPTIONS + " subscriptions; spread them over several clients");
             }
         }
 
@@ -142,7 +141,7 @@ public record HeartBeatBody(
             String group = FaultyEntries.read(json, Parts::producerGroup, skipped);
             if (group != null) {
                 producers.add(group);
-                bound("producer", producers.size());
+                checkGroupCount("producer", producers.size());
             }
         }
 
@@ -161,7 +160,7 @@ public record HeartBeatBody(
             return group[0];
         }
 
-        private static void bound(String kind, int groups) {
+        private static void checkGroupCount(String kind, int groups) {
             if (groups > MOST_GROUPS) {
                 throw Json.refused(
                         WHAT,
@@ -169,11 +168,11 @@ public record HeartBeatBody(
             }
         }
 
-        HeartBeatBody whole() {
+        HeartBeatBody build() {
             if (clientId.isBlank()) {
                 throw Json.refused(WHAT, "it must have a clientID");
             }
-            return new HeartBeatBody(clientId, producers, consumers, fingerprint, without);
+            return new HeartBeatBody(clientId, producers, consumers, fingerprint, withoutSubscriptions);
         }
     }
 }

@@ -8,24 +8,23 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INVOKE_BROKER_TO_RESET_OFFSET (222): puts a group back or forward in a topic.
+ * INVOKE_BROKER_TO_RESET_OFFSET (222): resets a group's offsets in a topic, backward or forward.
  *
- * <p>Answers: 0 with {@link ResetOffsets} in the body; 17 and 26 for an unknown topic or group, 29 for a queue that the
- * topic does not have, 1 for an offset that the queue does not have. Source: the original's {@code
- * ResetOffsetRequestHeader}.
+ * <p>Responses: 0 with {@link ResetOffsets} in the body; 17 and 26 for an unknown topic or group, 29 for a queue that
+ * the topic does not have, 1 for an offset that the queue does not have. Source: Apache RocketMQ's
+ * {@code ResetOffsetRequestHeader}.
  *
  * @param group not blank
  * @param topic not blank
- * @param queueId the one queue to reset; negative for all
- * @param offset to reset the one queue to; null and -1 to go by the time
- * @param timestamp wall-clock milliseconds; each queue is reset to its first message of then or later, negative for its
- *     end
- * @param isForce has no meaning here: every reset may go either way
+ * @param queueId the queue to reset; negative for all
+ * @param offset the new offset of that queue; null or -1 to reset by timestamp
+ * @param timestamp epoch milliseconds. Each queue is reset to its first message at or after this time, or to its end if
+ *     the value is negative
+ * @param isForce ignored, because every reset may move in either direction
  */
 public record InvokeBrokerToResetOffset(
         String group, String topic, int queueId, @Nullable Long offset, long timestamp, boolean isForce)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<InvokeBrokerToResetOffset> SPEC =
             new RequestSpec<>(222, "INVOKE_BROKER_TO_RESET_OFFSET", InvokeBrokerToResetOffset::decode);
 

@@ -13,32 +13,30 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * LOCK_BATCH_MQ (41) and UNLOCK_BATCH_MQ (42): a member that consumes in order takes queues for itself, keeps them, or gives
- * them back.
+ * LOCK_BATCH_MQ (41) and UNLOCK_BATCH_MQ (42): an orderly consumer acquires, renews or releases queue locks.
  *
- * <p>Answers: 0; to 41 with {@link Answer}. Source: the original's {@code LockBatchRequestBody}, {@code
- * UnlockBatchRequestBody} and {@code LockBatchMqRequestHeader}.
+ * <p>Responses: 0; to 41 with {@link Answer}. Source: Apache RocketMQ's {@code LockBatchRequestBody},
+ * {@code UnlockBatchRequestBody} and {@code LockBatchMqRequestHeader}.
  *
- * @param unlock whether they are given back
+ * @param unlock whether to release the locks
  * @param group of the consumers
  * @param clientId of the member
  * @param queues at most 20,000
- * @param onlyThisBroker of the original's replicas: do not ask others
+ * @param onlyThisBroker tells an Apache RocketMQ broker not to contact its other replicas
  */
 public record LockQueues(
         boolean unlock, String group, String clientId, SortedSet<MessageQueue> queues, boolean onlyThisBroker)
         implements Request {
-    /** Takes or keeps them. */
+    /** Acquires or renews locks. */
     public static final RequestSpec<LockQueues> LOCK =
             new RequestSpec<>(41, "LOCK_BATCH_MQ", command -> decode(command, false));
 
-    /** Gives them back. */
+    /** Releases locks. */
     public static final RequestSpec<LockQueues> UNLOCK =
             new RequestSpec<>(42, "UNLOCK_BATCH_MQ", command -> decode(command, true));
 
-    private static final int MOST_QUEUES = 20_000;
+    private static final int MAX_QUEUES = 20_000;
 
-    /** Copies the set. */
     public LockQueues {
         queues = Collections.unmodifiableSortedSet(new TreeSet<>(queues));
     }
@@ -94,26 +92,24 @@ public record LockQueues(
     private static void readQueues(String what, JsonParser json, SortedSet<MessageQueue> into) throws IOException {
         Json.list(what, json, element -> {
             into.add(MessageQueue.read(element));
-            if (into.size() > MOST_QUEUES) {
-                throw Json.refused(what, "it names more than " + MOST_QUEUES + " queues; ask in several requests");
+            if (into.size() > MAX_QUEUES) {
+                throw Json.refused(what, "it names more than " + MAX_QUEUES + " queues; send several requests");
             }
         });
     }
 
     /**
-     * Body of the answer to 41. Source: the original's {@code LockBatchResponseBody}.
+     * Body of the response to 41. Source: Apache RocketMQ's {@code LockBatchResponseBody}.
      *
-     * @param locked those that the member has now
+     * @param locked the queues that the member now holds
      */
     public record Answer(SortedSet<MessageQueue> locked) {
         private static final String WHAT = "locked queues";
 
-        /** Copies the set. */
         public Answer {
             locked = Collections.unmodifiableSortedSet(new TreeSet<>(locked));
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -122,7 +118,6 @@ public record LockQueues(
             });
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 SortedSet<MessageQueue> queues = new TreeSet<>();

@@ -13,15 +13,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client takes part in a consumer group, as it says in heartbeats. Immutable. Source: the original's {@code
- * ConsumerData}. Enum values are read by ordinal (C++) or by name in any case (Go); unknown ones are kept as they come.
+ * A client's membership in a consumer group, as reported in heartbeats. Immutable. Source: Apache RocketMQ's
+ * {@code ConsumerData}. Enum values are read by ordinal (C++) or by name in any case (Go); unknown ones are kept
+ * unchanged.
  *
  * @param group its name, not empty
- * @param consumeType {@code CONSUME_PASSIVELY} (push), {@code CONSUME_ACTIVELY} (pull), {@code CONSUME_POP}; null when not
- *     said
- * @param messageModel {@code CLUSTERING}, {@code BROADCASTING}, {@code LITE_SELECTIVE}; null when not said
- * @param consumeFromWhere where a group without offsets starts; null when not said
- * @param unitMode of the original's units
+ * @param consumeType {@code CONSUME_PASSIVELY} (push), {@code CONSUME_ACTIVELY} (pull), {@code CONSUME_POP}; null if
+ *     absent
+ * @param messageModel {@code CLUSTERING}, {@code BROADCASTING}, {@code LITE_SELECTIVE}; null if absent
+ * @param consumeFromWhere where a group without offsets starts; null if absent
+ * @param unitMode Apache RocketMQ's unit mode flag
  * @param subscriptions by topic
  */
 public record Membership(
@@ -44,12 +45,14 @@ public record Membership(
             "CONSUME_FROM_FIRST_OFFSET",
             "CONSUME_FROM_TIMESTAMP");
 
-    private static final int MOST_TOPICS = 10_000;
+    private static final int MAX_TOPICS = 10_000;
 
-    /** Of all subscriptions of a client: each takes some hundred bytes, and a body has room for millions. */
-    private static final int MOST_TAGS = 100_000;
+    /**
+     * The limit for all subscriptions of a client. Each tag uses a few hundred bytes of heap, and a body could hold
+     * millions.
+     */
+    private static final int MAX_TAGS = 100_000;
 
-    /** Copies the map. */
     public Membership {
         subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
     }
@@ -59,17 +62,17 @@ public record Membership(
         return "BROADCASTING".equals(messageModel);
     }
 
-    /** Whether the user is called with messages. */
+    /** Whether the client is a push consumer. */
     public boolean isPushed() {
         return "CONSUME_PASSIVELY".equals(consumeType);
     }
 
-    /** The same with other subscriptions. */
+    /** Returns a copy with other subscriptions. */
     public Membership with(SortedMap<String, Subscription> others) {
         return new Membership(group, consumeType, messageModel, consumeFromWhere, unitMode, others);
     }
 
-    /** The tags of all subscriptions. */
+    /** The number of tags in all subscriptions. */
     int tags() {
         return subscriptions.values().stream().mapToInt(Membership::tagsOf).sum();
     }
@@ -79,19 +82,19 @@ public record Membership(
         return Math.max(subscription.tags().size(), subscription.tagCodes().size());
     }
 
-    /** Refuses a client that has so many tags in its subscriptions when that is too many. */
-    static void boundTags(int tags) {
-        if (tags > MOST_TAGS) {
+    /** Rejects a client whose subscriptions have too many tags. */
+    static void checkTagCount(int tags) {
+        if (tags > MAX_TAGS) {
             throw Json.refused(
                     WHAT,
-                    "a client may subscribe to " + MOST_TAGS
+                    "a client may subscribe to " + MAX_TAGS
                             + " tags in all; use fewer, or *, or spread the topics over several clients");
         }
     }
 
     void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
-        writeWays(json, consumeType, messageModel, consumeFromWhere, group);
+        writeConsumeSettings(json, consumeType, messageModel, consumeFromWhere, group);
         json.writeArrayFieldStart("subscriptionDataSet");
         for (Subscription subscription : subscriptions.values()) {
             subscription.write(json);
@@ -101,8 +104,8 @@ public record Membership(
         json.writeEndObject();
     }
 
-    /** Writes the members that say how is consumed, in the original's order; absent ones are left out. */
-    static void writeWays(
+    /** Writes the consume settings in Apache RocketMQ's field order. Null values are omitted. */
+    static void writeConsumeSettings(
             JsonGenerator json,
             @Nullable String consumeType,
             @Nullable String messageModel,
@@ -141,10 +144,10 @@ public record Membership(
                         }
                         subscriptions.put(subscription.topic(), subscription);
                         tags[0] += tagsOf(subscription);
-                        boundTags(tags[0]);
-                        if (subscriptions.size() > MOST_TOPICS) {
+                        checkTagCount(tags[0]);
+                        if (subscriptions.size() > MAX_TOPICS) {
                             throw Json.refused(
-                                    WHAT, "a group may subscribe to " + MOST_TOPICS + " topics; use several groups");
+                                    WHAT, "a group may subscribe to " + MAX_TOPICS + " topics; use several groups");
                         }
                     });
                 default -> value.skipChildren();

@@ -7,10 +7,11 @@ import java.io.IOException;
 import java.util.Comparator;
 
 /**
- * A queue of a topic at a broker. Ordered as the original does before it allots queues: by topic, broker, number.
+ * A queue of a topic on a broker. Queues sort by topic, broker name and queue id, as in Apache RocketMQ's queue
+ * allocation.
  *
  * @param topic its name
- * @param brokerName of the group of brokers that has the queue
+ * @param brokerName of the broker group that has the queue
  * @param queueId 0 or more
  */
 public record MessageQueue(String topic, String brokerName, int queueId) implements Comparable<MessageQueue> {
@@ -24,7 +25,7 @@ public record MessageQueue(String topic, String brokerName, int queueId) impleme
         return ORDER.compare(this, other);
     }
 
-    /** Writes it as a value within a document. */
+    /** Writes this object as a nested JSON value. */
     public void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeStringField("brokerName", brokerName);
@@ -33,7 +34,7 @@ public record MessageQueue(String topic, String brokerName, int queueId) impleme
         json.writeEndObject();
     }
 
-    /** Reads it as a value within a document; refused without topic and broker, or with more than 512 characters in one. */
+    /** Reads a nested JSON value. Rejects it if the topic or broker name is missing or longer than 512 characters. */
     public static MessageQueue read(JsonParser json) throws IOException {
         String[] names = new String[2];
         int[] queueId = new int[1];

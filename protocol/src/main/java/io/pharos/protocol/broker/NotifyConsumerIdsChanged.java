@@ -7,13 +7,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * NOTIFY_CONSUMER_IDS_CHANGED (40), one-way, from the broker: somebody joined or left a group of the client, which then
- * shares out the queues anew. Source: the original's {@code NotifyConsumerIdsChangedRequestHeader}.
+ * NOTIFY_CONSUMER_IDS_CHANGED (40), one-way, from the broker: a member joined or left one of the client's groups, so
+ * the client rebalances. Source: Apache RocketMQ's {@code NotifyConsumerIdsChangedRequestHeader}.
  *
  * @param consumerGroup not blank
  */
 public record NotifyConsumerIdsChanged(String consumerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<NotifyConsumerIdsChanged> SPEC =
             new RequestSpec<>(40, "NOTIFY_CONSUMER_IDS_CHANGED", NotifyConsumerIdsChanged::decode);
 

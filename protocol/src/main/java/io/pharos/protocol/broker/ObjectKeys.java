@@ -14,16 +14,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Maps whose keys are not texts, in the dialect of the original's JSON library: an object as a key stands there as it
- * is, {@code {{"brokerName":"b","queueId":1,"topic":"T"}:7}}, and so does a number, {@code {0:12}}. Neither is JSON.
+ * Reads and writes maps with non-string keys in the dialect of Apache RocketMQ's JSON library. Object keys are
+ * unquoted, as in {@code {{"brokerName":"b","queueId":1,"topic":"T"}:7}}, and so are numeric keys, as in
+ * {@code {0:12}}. Neither form is valid JSON.
  *
- * <p>Stock peers read object keys in this form alone. Source: what the original 5.5.0 writes for {@code ConsumeStats},
- * {@code TopicStatsTable}, {@code ResetOffsetBody} and {@code ConsumerOffsetSerializeWrapper}.
+ * <p>Apache RocketMQ reads object keys only in this form. Source: what Apache RocketMQ 5.5.0 writes for
+ * {@code ConsumeStats}, {@code TopicStatsTable}, {@code ResetOffsetBody} and {@code ConsumerOffsetSerializeWrapper}.
  */
 public final class ObjectKeys {
     private static final int NO_KEY = -1;
 
-    /** Objects within a key; a bound, so that each byte of a hostile body is looked at a few times only. */
+    /** Limits the nesting within a key, so that each byte of a hostile body is scanned only a few times. */
     private static final int MAX_KEY_DEPTH = 2;
 
     private ObjectKeys() {}
@@ -31,7 +32,7 @@ public final class ObjectKeys {
     /**
      * Writes a value.
      *
-     * @param <T> what is written
+     * @param <T> the value type
      */
     @FunctionalInterface
     public interface Part<T> {
@@ -41,14 +42,14 @@ public final class ObjectKeys {
     /**
      * Reads a value, which is the current token.
      *
-     * @param <T> what is read
+     * @param <T> the value type
      */
     @FunctionalInterface
     public interface Parse<T> {
         T read(JsonParser json) throws IOException;
     }
 
-    /** Writes a map, in its own order, where a value may stand. */
+    /** Writes a map as a JSON value, in its iteration order. */
     public static <K, V> void write(JsonGenerator json, Map<K, V> map, Part<? super K> key, Part<? super V> value)
             throws IOException {
         json.writeRawValue(Json.fragments(text -> {
@@ -90,11 +91,11 @@ public final class ObjectKeys {
     /**
      * Reads a body that may have maps with objects for keys.
      *
-     * @param what names the body in refusals
-     * @throws RequestFailed when it is no such body
+     * @param what names the body in error messages
+     * @throws RequestFailed if the body is malformed
      */
     static <T> T read(String what, ByteBuffer body, Json.Reading<T> reading) {
-        return Json.read(what, ByteBuffer.wrap(quoted(body)), reading);
+        return Json.read(what, ByteBuffer.wrap(quoteObjectKeys(body)), reading);
     }
 
     /** Reads a map with queues for keys, within {@link #read(String, ByteBuffer, Json.Reading)}. */
@@ -108,38 +109,38 @@ public final class ObjectKeys {
         return map;
     }
 
-    /** The body with each object that is a key made a text: then it is JSON. Other bytes stay as they are. */
-    private static byte[] quoted(ByteBuffer body) {
+    /** Turns each object key into a string, which makes the body valid JSON. Other bytes are unchanged. */
+    private static byte[] quoteObjectKeys(ByteBuffer body) {
         byte[] bytes = new byte[body.remaining()];
         body.get(body.position(), bytes);
         ByteArrayOutputStream json = new ByteArrayOutputStream(bytes.length + 64);
         int keyStart = NO_KEY;
         int depth = 0;
-        byte before = 0;
+        byte previous = 0;
         int at = 0;
         while (at < bytes.length) {
-            byte now = bytes[at];
-            int end = now == '"' ? endOfText(bytes, at) : at + 1;
-            if (keyStart == NO_KEY && now == '{' && (before == '{' || (before == ',' && isKeyAt(bytes, at)))) {
+            byte current = bytes[at];
+            int end = current == '"' ? endOfString(bytes, at) : at + 1;
+            if (keyStart == NO_KEY && current == '{' && (previous == '{' || (previous == ',' && isKeyAt(bytes, at)))) {
                 keyStart = at;
                 depth = 0;
             }
             if (keyStart == NO_KEY) {
                 json.write(bytes, at, end - at);
             } else {
-                depth += step(now);
+                depth += depthChange(current);
                 if (depth == 0) {
-                    writeText(json, bytes, keyStart, end);
+                    writeString(json, bytes, keyStart, end);
                     keyStart = NO_KEY;
                 }
             }
-            before = isBlank(now) ? before : now;
+            previous = isBlank(current) ? previous : current;
             at = end;
         }
         return keyStart == NO_KEY ? json.toByteArray() : bytes;
     }
 
-    private static void writeText(ByteArrayOutputStream json, byte[] bytes, int start, int end) {
+    private static void writeString(ByteArrayOutputStream json, byte[] bytes, int start, int end) {
         json.write('"');
         json.writeBytes(JsonStringEncoder.getInstance()
                 .quoteAsUTF8(new String(bytes, start, end - start, StandardCharsets.UTF_8)));
@@ -151,9 +152,9 @@ public final class ObjectKeys {
         int depth = 0;
         int at = start;
         do {
-            byte now = bytes[at];
-            depth += step(now);
-            at = now == '"' ? endOfText(bytes, at) : at + 1;
+            byte current = bytes[at];
+            depth += depthChange(current);
+            at = current == '"' ? endOfString(bytes, at) : at + 1;
         } while (at < bytes.length && depth > 0 && depth <= MAX_KEY_DEPTH);
         while (at < bytes.length && isBlank(bytes[at])) {
             at++;
@@ -161,7 +162,7 @@ public final class ObjectKeys {
         return depth == 0 && at < bytes.length && bytes[at] == ':';
     }
 
-    private static int step(byte value) {
+    private static int depthChange(byte value) {
         return value == '{' ? 1 : value == '}' ? -1 : 0;
     }
 
@@ -169,8 +170,11 @@ public final class ObjectKeys {
         return value == ' ' || value == '\t' || value == '\n' || value == '\r';
     }
 
-    /** Index behind the text whose opening quote is here; the end of the bytes when it is not closed. */
-    private static int endOfText(byte[] bytes, int start) {
+    /**
+     * Returns the index after the string whose opening quote is at {@code start}, or the array length if it is not
+     * closed.
+     */
+    private static int endOfString(byte[] bytes, int start) {
         int at = start + 1;
         while (at < bytes.length && bytes[at] != '"') {
             at += bytes[at] == '\\' ? 2 : 1;

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * POP_LITE_MESSAGE (200070): receives messages of the lite topics that a client has subscribed to.
  *
- * <p>Responses: 0 with {@link Answer} and the records as body; 16; 17; 26; 29; 209; 210. Source: Apache RocketMQ's {@code
- * PopLiteMessageRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} and the records as body; 16; 17; 26; 29; 209; 210. Source: Apache RocketMQ's
+ * {@code PopLiteMessageRequestHeader}.
  *
- * <p>AWAIT_LITE_MESSAGE (31190) has the same header. It leases nothing, and responds with 0 once a pop may find a message.
+ * <p>AWAIT_LITE_MESSAGE (31190) has the same header. It leases nothing, and responds with 0 once a pop may find a
+ * message.
  *
  * @param maxPerName the most messages of one lite topic; a field that only Pharos has
  * @param attemptId a pop that repeats it receives the same messages again
@@ -56,7 +57,7 @@ public record PopLiteMessage(
                 awaitOnly);
     }
 
-    /** The same request with another wait. */
+    /** Returns a copy with another poll time. */
     public PopLiteMessage waiting(long millis, boolean onlyAwait) {
         return new PopLiteMessage(
                 clientId,

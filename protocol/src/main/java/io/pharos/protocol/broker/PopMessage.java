@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * POP_MESSAGE (200050): receives messages, which stay invisible to the rest of the group for a time.
  *
- * <p>Responses: 0 with {@link Answer} and the records as body; 16; 17; 26; 29; 209; 210. Source: Apache RocketMQ's {@code
- * PopMessageRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} and the records as body; 16; 17; 26; 29; 209; 210. Source: Apache RocketMQ's
+ * {@code PopMessageRequestHeader}.
  *
  * @param queueId -1 for any queue of the broker
  * @param pollMillis how long to wait for a message; 0 for not at all

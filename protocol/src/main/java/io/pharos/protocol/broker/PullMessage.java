@@ -11,25 +11,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PULL_MESSAGE (11) and LITE_PULL_MESSAGE (361): messages of a queue from an offset on, now or when there are any.
+ * PULL_MESSAGE (11) and LITE_PULL_MESSAGE (361): reads messages of a queue from an offset, optionally as a long poll.
  *
- * <p>Answers: 0 with records as body; 19 nothing new; 20 nothing that matches, go on at once; 21 the offset is not one of the
- * queue's; 16 and 24 to 29 refusals; each but refusals with {@link Answer}. Source: the original's {@code
- * PullMessageRequestHeader} and {@code PullMessageProcessor}.
+ * <p>Responses: 0 with records as the body; 19 if there is no new message; 20 if none matches, so the client pulls
+ * again at once; 21 if the offset is out of range. These carry an {@link Answer}. The errors 16 and 24 to 29 do not.
+ * Source: Apache RocketMQ's {@code PullMessageRequestHeader} and {@code PullMessageProcessor}.
  *
  * @param lite which of the two requests it is
  * @param consumerGroup not blank
  * @param topic not blank
  * @param queueId of the topic
- * @param queueOffset of the first message wanted
- * @param maxMessages at most
- * @param sysFlag bits below
+ * @param queueOffset of the first message to return
+ * @param maxMessages the maximum number of messages
+ * @param sysFlag a combination of the flag constants of this class
  * @param commitOffset to be committed when {@link #COMMIT} is set
- * @param suspendMillis how long it may be held when {@link #SUSPEND} is set
+ * @param suspendMillis the long poll timeout, used when {@link #SUSPEND} is set
  * @param subscription expression, when {@link #SUBSCRIPTION} is set; at most 262,144 characters; null for all
  * @param subVersion of the client's subscription
  * @param expressionType TAG, SQL92 or null, which is TAG
- * @param maxBytes of all messages; null when not said
+ * @param maxBytes the limit for all messages together; null if absent
  */
 public record PullMessage(
         boolean lite,
@@ -46,7 +46,7 @@ public record PullMessage(
         @Nullable String expressionType,
         @Nullable Integer maxBytes)
         implements Request {
-    /** The same for a consumer that waits for so many milliseconds when there is nothing. */
+    /** Returns a copy with another long poll timeout, in milliseconds. */
     public PullMessage suspendedFor(long millis) {
         return new PullMessage(
                 lite,
@@ -64,30 +64,30 @@ public record PullMessage(
                 maxBytes);
     }
 
-    /** The usual one. */
+    /** The regular pull. */
     public static final RequestSpec<PullMessage> SPEC =
             new RequestSpec<>(11, "PULL_MESSAGE", command -> decode(command, false));
 
-    /** That of consumers that poll. */
+    /** The pull of lite pull consumers. */
     public static final RequestSpec<PullMessage> LITE =
             new RequestSpec<>(361, "LITE_PULL_MESSAGE", command -> decode(command, true));
 
-    /** Bit of the flag: the request carries an offset to commit. */
+    /** Flag bit: the request carries an offset to commit. */
     public static final int COMMIT = 0x1;
 
-    /** Bit of the flag: it may be held. */
+    /** Flag bit: the broker may hold the request as a long poll. */
     public static final int SUSPEND = 0x2;
 
-    /** Bit of the flag: it carries its own subscription. */
+    /** Flag bit: the request carries its own subscription. */
     public static final int SUBSCRIPTION = 0x4;
 
-    /** Bit of the flag, a Pharos extension: only the byte limits apply to the response, not the message counts. */
+    /** Flag bit, a Pharos extension: only the byte limits apply to the response, not the message counts. */
     public static final int BULK = 1 << 30;
 
-    private static final int MOST_CHARS = 256 * 1024;
-    private static final int MOST_TYPE_CHARS = 64;
+    private static final int MAX_SUBSCRIPTION_CHARS = 256 * 1024;
+    private static final int MAX_TYPE_CHARS = 64;
 
-    /** What it brings is kept for as long as it is held, so it brings nothing long, and no body: no client has one to send. */
+    /** A long poll keeps the request in memory, so long strings are rejected. So is a body, which no client sends. */
     private static PullMessage decode(Command command, boolean lite) {
         FieldReader fields = new FieldReader(lite ? LITE.name() : SPEC.name(), command.ext());
         if (command.body().hasRemaining()) {
@@ -113,9 +113,9 @@ public record PullMessage(
                 flag,
                 fields.numberOr("commitOffset", 0),
                 fields.numberOr("suspendTimeoutMillis", 0),
-                (flag & SUBSCRIPTION) == 0 ? null : fields.optionalText("subscription", MOST_CHARS),
+                (flag & SUBSCRIPTION) == 0 ? null : fields.optionalText("subscription", MAX_SUBSCRIPTION_CHARS),
                 fields.numberOr("subVersion", 0),
-                fields.optionalText("expressionType", MOST_TYPE_CHARS),
+                fields.optionalText("expressionType", MAX_TYPE_CHARS),
                 bytes == null ? null : (Integer) bytes.intValue());
     }
 
@@ -148,17 +148,17 @@ public record PullMessage(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param suggestedBroker id of the broker to pull from next
-     * @param nextOffset to go on at
+     * @param nextOffset the offset for the next pull
      * @param minOffset of the queue
      * @param maxOffset of the queue
      */
     public record Answer(long suggestedBroker, long nextOffset, long minOffset, long maxOffset) {
-        /** Reads them from an answer. */
+        /** Decodes the response header. */
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("answer to PULL_MESSAGE", ext);
+            FieldReader fields = new FieldReader("response to PULL_MESSAGE", ext);
             return new Answer(
                     fields.numberOr("suggestWhichBrokerId", 0),
                     fields.number("nextBeginOffset", Long.MIN_VALUE, Long.MAX_VALUE),
@@ -166,7 +166,7 @@ public record PullMessage(
                     fields.number("maxOffset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder()
                     .put("suggestWhichBrokerId", suggestedBroker)

@@ -8,18 +8,17 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * PUSH_REPLY_MESSAGE_TO_CLIENT (326), from the broker: the reply that a client waits for. The client finds the request that it
- * belongs to by the property {@code CORRELATION_ID}, and answers 0 also when none waits any more.
+ * PUSH_REPLY_MESSAGE_TO_CLIENT (326), sent by the broker: the reply that a client is waiting for. The client matches it
+ * to its request by the property {@code CORRELATION_ID}. It responds with 0 even if no request is waiting.
  *
- * <p>Source: the original's {@code ReplyMessageRequestHeader} and {@code ClientRemotingProcessor}.
+ * <p>Source: Apache RocketMQ's {@code ReplyMessageRequestHeader} and {@code ClientRemotingProcessor}.
  *
  * @param reply as it was sent, in the form {@link SendMessage.Form#REPLY}
- * @param bornHost who sent it, ip:port
+ * @param bornHost the sender, as ip:port
  * @param storeHost the broker, ip:port
- * @param storeMillis when it came to the broker, milliseconds since 1970
+ * @param storeMillis when the broker received it, in epoch milliseconds
  */
 public record PushReply(SendMessage reply, String bornHost, String storeHost, long storeMillis) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<PushReply> SPEC =
             new RequestSpec<>(326, "PUSH_REPLY_MESSAGE_TO_CLIENT", PushReply::decode);
 

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * QUERY_CONSUME_QUEUE (321): the entries of a consume queue, as {@code mqadmin queryCq} shows them.
  *
- * <p>Answers: 0 with {@link Answer} as the body; 1 when there is no such queue. Source: the original's {@code
- * QueryConsumeQueueRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} as the body; 1 when there is no such queue. Source: Apache RocketMQ's
+ * {@code QueryConsumeQueueRequestHeader}.
  *
  * @param topic not blank
  * @param queueId 0 or more
- * @param index offset of the first entry wanted
- * @param count of entries wanted
- * @param consumerGroup whose subscription is wanted along; null or empty for none
+ * @param index offset of the first entry to return
+ * @param count the number of entries to return
+ * @param consumerGroup the group whose subscription to include; null or empty for none
  */
 public record QueryConsumeQueue(
         String topic,
@@ -27,7 +27,6 @@ public record QueryConsumeQueue(
         long index,
         int count,
         @Nullable String consumerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryConsumeQueue> SPEC =
             new RequestSpec<>(321, "QUERY_CONSUME_QUEUE", QueryConsumeQueue::decode);
 
@@ -58,22 +57,20 @@ public record QueryConsumeQueue(
     }
 
     /**
-     * Body of the answer. Immutable. Source: the original's {@code QueryConsumeQueueResponseBody}.
+     * Body of the response. Immutable. Source: Apache RocketMQ's {@code QueryConsumeQueueResponseBody}.
      *
-     * @param subscription of the group; null when none was asked for or it has none
-     * @param filterData what else there is to say of the group's filter; null for nothing
-     * @param entries from the index on
-     * @param max offset behind the last entry
+     * @param subscription of the group; null if none was requested or the group has none
+     * @param filterData further details of the group's filter; null for none
+     * @param entries starting at the requested index
+     * @param max the offset after the last entry
      * @param min offset of the first entry
      */
     public record Answer(
             @Nullable Subscription subscription, @Nullable String filterData, List<Entry> entries, long max, long min) {
-        /** Copies the list. */
         public Answer {
             entries = List.copyOf(entries);
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -105,13 +102,13 @@ public record QueryConsumeQueue(
     }
 
     /**
-     * An entry. Source: the original's {@code ConsumeQueueData}.
+     * A consume queue entry. Source: Apache RocketMQ's {@code ConsumeQueueData}.
      *
      * @param physicalOffset of the message in the log
      * @param size of its record, in bytes
-     * @param tagsCode as the queue has it
-     * @param selected whether the subscription that was asked for selects it
-     * @param note for people; null for none
+     * @param tagsCode as stored in the queue
+     * @param selected whether the requested subscription matches the entry
+     * @param note a human-readable remark; null for none
      */
     public record Entry(
             long physicalOffset,

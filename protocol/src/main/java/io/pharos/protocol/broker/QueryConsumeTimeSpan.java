@@ -7,16 +7,15 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * QUERY_CONSUME_TIME_SPAN (303): from when to when the messages of a topic are, and how late a group is.
+ * QUERY_CONSUME_TIME_SPAN (303): the time range of a topic's messages, and the delay of a group.
  *
- * <p>Answers: 0 with {@link ConsumeTimeSpans} in the body, or 17. Source: the original's {@code
- * QueryConsumeTimeSpanRequestHeader}.
+ * <p>Responses: 0 with {@link ConsumeTimeSpans} in the body, or 17. Source: Apache RocketMQ's
+ * {@code QueryConsumeTimeSpanRequestHeader}.
  *
  * @param topic not blank
  * @param group not blank
  */
 public record QueryConsumeTimeSpan(String topic, String group) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryConsumeTimeSpan> SPEC =
             new RequestSpec<>(303, "QUERY_CONSUME_TIME_SPAN", QueryConsumeTimeSpan::decode);
 

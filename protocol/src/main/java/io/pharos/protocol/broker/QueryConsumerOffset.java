@@ -8,23 +8,22 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QUERY_CONSUMER_OFFSET (14): where a group goes on in a queue.
+ * QUERY_CONSUMER_OFFSET (14): the consumer offset of a group in a queue.
  *
- * <p>Answers: 0 with an {@link Answer}, or 22 when the group has no offset there. Source: the original's {@code
- * QueryConsumerOffsetRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}, or 22 when the group has no offset there. Source: Apache RocketMQ's
+ * {@code QueryConsumerOffsetRequestHeader}.
  *
  * @param consumerGroup not blank
  * @param topic not blank
  * @param queueId 0 or more
- * @param setZeroIfNotFound false: a group without an offset is answered 22; true and null: it is answered 0 when
- *     nothing of the queue was deleted and its first message is still in memory
+ * @param setZeroIfNotFound applies to a group without an offset. If false, the response code is 22. If true or null,
+ *     the offset is 0, provided that nothing was deleted from the queue and its first message is still in memory
  */
 public record QueryConsumerOffset(
         String consumerGroup,
         String topic,
         int queueId,
         @Nullable Boolean setZeroIfNotFound) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryConsumerOffset> SPEC =
             new RequestSpec<>(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset::decode);
 
@@ -53,18 +52,18 @@ public record QueryConsumerOffset(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param offset of the next message to consume
      */
     public record Answer(long offset) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("QUERY_CONSUMER_OFFSET answer", ext)
+            return new Answer(new FieldReader("QUERY_CONSUMER_OFFSET response", ext)
                     .number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("offset", Long.toString(offset));
         }

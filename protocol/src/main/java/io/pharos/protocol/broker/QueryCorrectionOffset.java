@@ -10,15 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * QUERY_CORRECTION_OFFSET (308): the lowest offset of all groups in each queue of a topic. Changes nothing.
  *
- * <p>Answers: 0 with {@link CorrectionOffsets} in the body. Source: the original's {@code QueryCorrectionOffsetHeader}.
+ * <p>Responses: 0 with {@link CorrectionOffsets} in the body. Source: Apache RocketMQ's
+ * {@code QueryCorrectionOffsetHeader}.
  *
- * @param filterGroups groups that do not count, with commas between; null or blank for none
- * @param compareGroup a queue where this one is behind the lowest of the others is answered with the highest long
+ * @param filterGroups comma-separated groups to exclude; null or blank for none
+ * @param compareGroup where this group is behind the lowest offset of the others, the queue is reported as
+ *     {@code Long.MAX_VALUE}
  * @param topic not blank
  */
 public record QueryCorrectionOffset(@Nullable String filterGroups, String compareGroup, String topic)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryCorrectionOffset> SPEC =
             new RequestSpec<>(308, "QUERY_CORRECTION_OFFSET", QueryCorrectionOffset::decode);
 

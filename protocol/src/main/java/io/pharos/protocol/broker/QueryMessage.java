@@ -8,19 +8,19 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QUERY_MESSAGE (12): messages of a topic by key.
+ * QUERY_MESSAGE (12): finds messages of a topic by key.
  *
- * <p>Answers: 0 with an {@link Answer} and the records, one behind the other in the order of the log; 22 none. Source: the
- * original's {@code QueryMessageRequestHeader}, {@code QueryMessageProcessor} and {@code MessageConst}.
+ * <p>Responses: 0 with an {@link Answer} and the records, concatenated in commit log order; 22 if there are none.
+ * Source: Apache RocketMQ's {@code QueryMessageRequestHeader}, {@code QueryMessageProcessor} and {@code MessageConst}.
  *
  * @param topic not blank
- * @param key not blank; what it is says {@code indexType}
- * @param maxNum messages wanted, the newest
+ * @param key not blank; {@code indexType} gives its kind
+ * @param maxNum the maximum number of messages; the newest are returned
  * @param beginTimestamp store time, wall-clock milliseconds
  * @param endTimestamp store time, wall-clock milliseconds
  * @param indexType {@link #TAG} for a tag; anything else, or null, for one of the message's keys or its unique key
- * @param lastKey where an earlier answer ended, for another kind of index; null when not said
- * @param unique whether the key is a unique one, for which the broker says how many messages are looked for
+ * @param lastKey where an earlier response ended, used by another kind of index; null if absent
+ * @param unique whether the key is a unique key, in which case the broker sets the maximum number of messages
  */
 public record QueryMessage(
         String topic,
@@ -32,7 +32,6 @@ public record QueryMessage(
         @Nullable String lastKey,
         boolean unique)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryMessage> SPEC = new RequestSpec<>(12, "QUERY_MESSAGE", QueryMessage::decode);
 
     /** Index type of tags. */
@@ -73,22 +72,22 @@ public record QueryMessage(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param indexLastUpdateTimestamp store time of the last message that is in the index, wall-clock milliseconds; 0 for
-     *     none
-     * @param indexLastUpdatePhyoffset where that is in the commit log; 0 for none
+     * @param indexLastUpdateTimestamp store time of the last message that is in the index, wall-clock milliseconds; 0
+     *     for none
+     * @param indexLastUpdatePhyoffset the commit log offset of that message; 0 for none
      */
     public record Answer(long indexLastUpdateTimestamp, long indexLastUpdatePhyoffset) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("QUERY_MESSAGE answer", ext);
+            FieldReader fields = new FieldReader("QUERY_MESSAGE response", ext);
             return new Answer(
                     fields.number("indexLastUpdateTimestamp", Long.MIN_VALUE, Long.MAX_VALUE),
                     fields.number("indexLastUpdatePhyoffset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder()
                     .put("indexLastUpdateTimestamp", indexLastUpdateTimestamp)

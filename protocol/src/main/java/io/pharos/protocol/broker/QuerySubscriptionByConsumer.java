@@ -13,17 +13,16 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QUERY_SUBSCRIPTION_BY_CONSUMER (345): what a group wants of a topic.
+ * QUERY_SUBSCRIPTION_BY_CONSUMER (345): the subscription of a group to a topic.
  *
- * <p>Answers: 0 with {@link Answer} as the body, without a subscription when there is none. Source: the original's {@code
- * QuerySubscriptionByConsumerRequestHeader} and {@code AdminBrokerProcessor}.
+ * <p>Responses: 0 with {@link Answer} as the body, without a subscription when there is none. Source: Apache RocketMQ's
+ * {@code QuerySubscriptionByConsumerRequestHeader} and {@code AdminBrokerProcessor}.
  *
  * @param group not blank
- * @param topic null when not said
+ * @param topic null if absent
  */
 public record QuerySubscriptionByConsumer(
         String group, @Nullable String topic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QuerySubscriptionByConsumer> SPEC =
             new RequestSpec<>(345, "QUERY_SUBSCRIPTION_BY_CONSUMER", QuerySubscriptionByConsumer::decode);
 
@@ -47,10 +46,10 @@ public record QuerySubscriptionByConsumer(
     }
 
     /**
-     * Body of the answer. Source: the original's {@code QuerySubscriptionResponseBody}.
+     * Body of the response. Source: Apache RocketMQ's {@code QuerySubscriptionResponseBody}.
      *
-     * @param group that was asked about
-     * @param topic that was asked about; null when none was
+     * @param group the requested group
+     * @param topic the requested topic; null if the request had none
      * @param subscription null for none
      */
     public record Answer(
@@ -59,7 +58,6 @@ public record QuerySubscriptionByConsumer(
             @Nullable Subscription subscription) {
         private static final String WHAT = "subscription of a group";
 
-        /** Writes the body. */
         public byte[] encode() {
             return Json.write(json -> {
                 json.writeStartObject();
@@ -73,7 +71,6 @@ public record QuerySubscriptionByConsumer(
             });
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 String[] texts = new String[2];

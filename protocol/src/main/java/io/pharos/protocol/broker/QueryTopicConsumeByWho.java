@@ -12,14 +12,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * QUERY_TOPIC_CONSUME_BY_WHO (300): the groups that consume a topic: those that are online, and those that have offsets.
+ * QUERY_TOPIC_CONSUME_BY_WHO (300): the groups that consume a topic: those that are online, and those that have
+ * offsets.
  *
- * <p>Answers: 0 with {@link Answer} as the body. Source: the original's {@code QueryTopicConsumeByWhoRequestHeader}.
+ * <p>Responses: 0 with {@link Answer} as the body. Source: Apache RocketMQ's
+ * {@code QueryTopicConsumeByWhoRequestHeader}.
  *
  * @param topic not blank
  */
 public record QueryTopicConsumeByWho(String topic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryTopicConsumeByWho> SPEC =
             new RequestSpec<>(300, "QUERY_TOPIC_CONSUME_BY_WHO", QueryTopicConsumeByWho::decode);
 
@@ -39,24 +40,21 @@ public record QueryTopicConsumeByWho(String topic) implements Request {
     }
 
     /**
-     * Body of the answer. Source: the original's {@code GroupList}.
+     * Body of the response. Source: Apache RocketMQ's {@code GroupList}.
      *
      * @param groups their names
      */
     public record Answer(SortedSet<String> groups) {
         private static final String WHAT = "group list";
 
-        /** Copies the set. */
         public Answer {
             groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
         }
 
-        /** Writes the body. */
         public byte[] encode() {
             return Texts.write("groupList", groups);
         }
 
-        /** Reads a body. */
         public static Answer decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 SortedSet<String> groups = new TreeSet<>();

@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * QUERY_TOPICS_BY_CONSUMER (343): the topics that a group has offsets of.
+ * QUERY_TOPICS_BY_CONSUMER (343): the topics in which a group has offsets.
  *
- * <p>Answers: 0 with a {@link io.pharos.protocol.route.TopicList} in the body. Source: the original's {@code
- * QueryTopicsByConsumerRequestHeader}.
+ * <p>Responses: 0 with a {@link io.pharos.protocol.route.TopicList} in the body. Source: Apache RocketMQ's
+ * {@code QueryTopicsByConsumerRequestHeader}.
  *
  * @param group not blank
  */
 public record QueryTopicsByConsumer(String group) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryTopicsByConsumer> SPEC =
             new RequestSpec<>(343, "QUERY_TOPICS_BY_CONSUMER", QueryTopicsByConsumer::decode);
 

@@ -19,7 +19,6 @@ import java.util.Objects;
  * @param handle from the send response; see {@link RecallHandle}
  */
 public record RecallMessage(String producerGroup, String topic, String handle) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<RecallMessage> SPEC =
             new RequestSpec<>(370, "RECALL_MESSAGE", RecallMessage::decode);
 

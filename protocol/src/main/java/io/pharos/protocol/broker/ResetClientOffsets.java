@@ -8,15 +8,15 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * RESET_CONSUMER_CLIENT_OFFSET (220), one-way, from the broker: an operator has reset a group's offsets. Apache RocketMQ
- * 4.x sends it; later brokers report a reset in the next pull response. Source: {@code Broker2Client.resetOffset}.
+ * RESET_CONSUMER_CLIENT_OFFSET (220), one-way, from the broker: an operator has reset a group's offsets. Apache
+ * RocketMQ 4.x sends it; later brokers report a reset in the next pull response. Source:
+ * {@code Broker2Client.resetOffset}.
  *
  * @param topic not blank
  * @param group not blank
  * @param offsets where to resume
  */
 public record ResetClientOffsets(String topic, String group, ResetOffsets offsets) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ResetClientOffsets> SPEC =
             new RequestSpec<>(220, "RESET_CONSUMER_CLIENT_OFFSET", ResetClientOffsets::decode);
 

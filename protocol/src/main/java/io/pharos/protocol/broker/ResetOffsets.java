@@ -8,20 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where the queues of a topic were reset to: the answer to INVOKE_BROKER_TO_RESET_OFFSET (222). Immutable. Source: the
- * original's {@code ResetOffsetBody}.
+ * The new offsets of a topic's queues: the response to INVOKE_BROKER_TO_RESET_OFFSET (222). Immutable. Source: Apache
+ * RocketMQ's {@code ResetOffsetBody}.
  *
  * @param offsets by queue
  */
 public record ResetOffsets(SortedMap<MessageQueue, Long> offsets) {
     private static final String WHAT = "reset offsets";
 
-    /** Copies the map. */
     public ResetOffsets {
         offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -32,9 +30,9 @@ public record ResetOffsets(SortedMap<MessageQueue, Long> offsets) {
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static ResetOffsets decode(ByteBuffer body) {
         return ObjectKeys.read(WHAT, body, json -> {

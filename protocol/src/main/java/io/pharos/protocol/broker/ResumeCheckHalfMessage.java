@@ -14,7 +14,6 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param messageId the broker's id of a message in {@code TRANS_CHECK_MAX_TIME_TOPIC}
  */
 public record ResumeCheckHalfMessage(String messageId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ResumeCheckHalfMessage> SPEC =
             new RequestSpec<>(323, "RESUME_CHECK_HALF_MESSAGE", ResumeCheckHalfMessage::decode);
 

@@ -10,14 +10,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * SEARCH_OFFSET_BY_TIMESTAMP (29): the offset of a queue at a time.
  *
- * <p>Answers: 0 with an {@link Answer}; an unknown queue has 0. Source: the original's {@code SearchOffsetRequestHeader} and
- * {@code BoundaryType}.
+ * <p>Responses: 0 with an {@link Answer}; an unknown queue has 0. Source: Apache RocketMQ's
+ * {@code SearchOffsetRequestHeader} and {@code BoundaryType}.
  *
  * @param topic not blank
  * @param queueId 0 or more
  * @param timestamp wall-clock milliseconds
- * @param lower whether the first message of then or later is meant, true when not said, or the last of then or before
- * @param liteTopic a light topic within the topic; null for none
+ * @param lower true (the default) for the first message at or after the time, false for the last message at or before
+ *     it
+ * @param liteTopic a lite topic within the topic; null for none
  */
 public record SearchOffsetByTimestamp(
         String topic,
@@ -25,7 +26,6 @@ public record SearchOffsetByTimestamp(
         long timestamp,
         boolean lower,
         @Nullable String liteTopic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<SearchOffsetByTimestamp> SPEC =
             new RequestSpec<>(29, "SEARCH_OFFSET_BY_TIMESTAMP", SearchOffsetByTimestamp::decode);
 
@@ -56,18 +56,18 @@ public record SearchOffsetByTimestamp(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param offset within the ends of the queue
+     * @param offset between the queue's minimum and maximum offsets
      */
     public record Answer(long offset) {
-        /** Reads them from an answer; throws when one is missing. */
+        /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("SEARCH_OFFSET_BY_TIMESTAMP answer", ext)
+            return new Answer(new FieldReader("SEARCH_OFFSET_BY_TIMESTAMP response", ext)
                     .number("offset", Long.MIN_VALUE, Long.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("offset", Long.toString(offset));
         }

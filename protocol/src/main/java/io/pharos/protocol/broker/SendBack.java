@@ -8,18 +8,19 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CONSUMER_SEND_MSG_BACK (36): a consumer could not do anything with a message and wants it later, or as a dead letter.
+ * CONSUMER_SEND_MSG_BACK (36): a consumer returns a message that it failed to process, for a later retry or as a dead
+ * letter.
  *
- * <p>Answers: 0; 1 no such message; 16 no permission; 26 unknown group. Source: the original's {@code
- * ConsumerSendMsgBackRequestHeader} and {@code AbstractSendMessageProcessor}.
+ * <p>Responses: 0; 1 no such message; 16 no permission; 26 unknown group. Source: Apache RocketMQ's
+ * {@code ConsumerSendMsgBackRequestHeader} and {@code AbstractSendMessageProcessor}.
  *
  * @param physicalOffset where the message is in the commit log
  * @param group not blank
- * @param delayLevel negative for a dead letter at once; 0 for one that grows with the tries
- * @param originMsgId of the client, for traces; null when not said
- * @param originTopic of the client, for traces; null when not said
- * @param unitMode of the original's units
- * @param maxReconsumeTimes tries before it is a dead letter; null for the group's
+ * @param delayLevel negative for an immediate dead letter; 0 for a delay that grows with each attempt
+ * @param originMsgId of the client, for traces; null if absent
+ * @param originTopic of the client, for traces; null if absent
+ * @param unitMode Apache RocketMQ's unit mode flag
+ * @param maxReconsumeTimes attempts before the message becomes a dead letter; null for the group's setting
  */
 public record SendBack(
         long physicalOffset,
@@ -30,7 +31,6 @@ public record SendBack(
         boolean unitMode,
         @Nullable Integer maxReconsumeTimes)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<SendBack> SPEC = new RequestSpec<>(36, "CONSUMER_SEND_MSG_BACK", SendBack::decode);
 
     private static SendBack decode(Command command) {

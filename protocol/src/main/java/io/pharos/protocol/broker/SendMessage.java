@@ -9,30 +9,30 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320): a message, or several of one topic, to be stored.
- * SEND_REPLY_MESSAGE (324) and SEND_REPLY_MESSAGE_V2 (325): one that is also passed on to the client that waits for it, as
- * {@link PushReply}. They differ in the names of their fields and in what the body is.
+ * SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320) store one message, or a batch for one topic.
+ * SEND_REPLY_MESSAGE (324) and SEND_REPLY_MESSAGE_V2 (325) also forward the message to the waiting client as a
+ * {@link PushReply}. The requests differ in their field names and body format.
  *
- * <p>Answers: 0 with {@link Answer}; 2 busy; 10 stored, but not on the disk in time; 13 illegal; 14 no service; 16 no
- * permission, which makes producers turn to another broker; 17 unknown topic; 29 illegal queue or name; 1 for a reply that
- * did not reach the client. Source: the original's {@code SendMessageRequestHeader(V2)}, {@code SendMessageProcessor} and
- * {@code ReplyMessageProcessor}.
+ * <p>Responses: 0 with {@link Answer}; 2 busy; 10 stored, but the flush timed out; 13 illegal message; 14 service not
+ * available; 16 no permission, which makes producers try another broker; 17 unknown topic; 29 illegal queue or name; 1
+ * for a reply that did not reach the client. Source: Apache RocketMQ's {@code SendMessageRequestHeader(V2)},
+ * {@code SendMessageProcessor} and {@code ReplyMessageProcessor}.
  *
  * @param form which of the requests it is
  * @param producerGroup may be empty
  * @param topic not blank
- * @param defaultTopic whose settings a topic is created with; empty when not said
- * @param defaultTopicQueues most queues of a topic that is created; 4 when not said
+ * @param defaultTopic the template for an auto-created topic; empty if absent
+ * @param defaultTopicQueues the maximum number of queues of an auto-created topic; 4 if absent
  * @param queueId negative for any
  * @param sysFlag bits of {@link io.pharos.protocol.message.SysFlag}
- * @param bornMillis when the producer made it, milliseconds since 1970 by its clock
- * @param flag the user's
+ * @param bornMillis when the producer created the message, in epoch milliseconds by its clock
+ * @param flag the application's flag
  * @param properties see {@link io.pharos.protocol.message.MessageProperties}; empty for none
- * @param reconsumeTimes how often a consumer has tried it
- * @param unitMode of the original's units
- * @param maxReconsumeTimes tries before it is a dead letter; null when not said
+ * @param reconsumeTimes the number of earlier consume attempts
+ * @param unitMode Apache RocketMQ's unit mode flag
+ * @param maxReconsumeTimes attempts before the message becomes a dead letter; null if absent
  * @param batch whether the body holds several messages
- * @param body the message's, or the batch's; a view of the frame
+ * @param body of the message or batch; a view of the frame
  */
 public record SendMessage(
         Form form,
@@ -63,23 +63,23 @@ public record SendMessage(
     public static final RequestSpec<SendMessage> BATCH =
             new RequestSpec<>(320, "SEND_BATCH_MESSAGE", command -> decode(command, Form.BATCH));
 
-    /** An answer to a consumed message; long field names. */
+    /** A reply to a consumed message, with long field names. */
     public static final RequestSpec<SendMessage> REPLY =
             new RequestSpec<>(324, "SEND_REPLY_MESSAGE", command -> decode(command, Form.REPLY));
 
-    /** The same with field names of one letter. */
+    /** A reply with field names of one letter. */
     public static final RequestSpec<SendMessage> REPLY_SHORT =
             new RequestSpec<>(325, "SEND_REPLY_MESSAGE_V2", command -> decode(command, Form.REPLY_SHORT));
 
     /**
-     * As the flag of a batch, whose messages have flags of their own: the response needs only the first message's id. Apache
-     * RocketMQ ignores it.
+     * As the flag of a batch, whose messages have flags of their own: the response needs only the first message's id.
+     * Apache RocketMQ ignores it.
      */
     public static final int FIRST_ID_ONLY = 0x50484931;
 
     private static final int DEFAULT_QUEUES = 4;
 
-    /** The requests. */
+    /** The request variants. */
     public enum Form {
         LONG,
         SHORT,
@@ -152,8 +152,8 @@ public record SendMessage(
                 .build();
     }
 
-    /** The same message in another request, with other properties and a body that may be somewhere else. */
-    public SendMessage as(Form other, String itsProperties, ByteBuffer itsBody) {
+    /** Returns a copy with another form, other properties and another body buffer. */
+    public SendMessage as(Form other, String newProperties, ByteBuffer newBody) {
         return new SendMessage(
                 other,
                 producerGroup,
@@ -164,15 +164,15 @@ public record SendMessage(
                 sysFlag,
                 bornMillis,
                 flag,
-                itsProperties,
+                newProperties,
                 reconsumeTimes,
                 unitMode,
                 maxReconsumeTimes,
                 batch,
-                itsBody);
+                newBody);
     }
 
-    /** What the fields are called. */
+    /** The header field names of a variant. */
     private record Names(
             String producerGroup,
             String topic,
@@ -205,14 +205,14 @@ public record SendMessage(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param msgId see {@link io.pharos.protocol.message.MessageId}; of a batch all of them, with commas between
-     * @param queueId where it went
+     * @param msgId see {@link io.pharos.protocol.message.MessageId}; for a batch, all ids separated by commas
+     * @param queueId the queue that stores the message
      * @param queueOffset of the first message
      * @param transactionId the message's unique key; null when it has none
      * @param region for traces
-     * @param traceOn whether traces are wanted
+     * @param traceOn whether tracing is enabled
      * @param recallHandle of a timed message, see {@link io.pharos.protocol.message.RecallHandle}; otherwise null
      */
     public record Answer(
@@ -234,9 +234,9 @@ public record SendMessage(
             this(msgId, queueId, queueOffset, transactionId, region, traceOn, null);
         }
 
-        /** Reads them from an answer. */
+        /** Decodes the response header. */
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("answer to SEND_MESSAGE", ext);
+            FieldReader fields = new FieldReader("response to SEND_MESSAGE", ext);
             return new Answer(
                     fields.text("msgId"),
                     (int) fields.number("queueId", Integer.MIN_VALUE, Integer.MAX_VALUE),
@@ -247,7 +247,7 @@ public record SendMessage(
                     fields.optionalText("recallHandle"));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder()
                     .put("recallHandle", recallHandle)

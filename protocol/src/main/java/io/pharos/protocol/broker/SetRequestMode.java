@@ -23,7 +23,6 @@ public record SetRequestMode(String topic, String group, boolean pop, int shared
 
     private static final String WHAT = "request mode";
 
-    /** Reads a body. */
     public static SetRequestMode decode(ByteBuffer body) {
         return Json.read(WHAT, body, SetRequestMode::read);
     }

@@ -12,15 +12,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a consumer wants of a topic, as it says in heartbeats. Immutable. Source: the original's {@code SubscriptionData}.
+ * A consumer's subscription to a topic, as reported in heartbeats. Immutable. Source: Apache RocketMQ's
+ * {@code SubscriptionData}.
  *
  * @param topic its name, not empty
- * @param expression {@code *} for everything, else tags with {@code ||} between, or what {@code expressionType} says
+ * @param expression {@code *} for all messages, tags separated by {@code ||}, or an expression of
+ *     {@code expressionType}
  * @param tags the expression's tags; empty for everything
- * @param tagCodes hash of each tag, {@link String#hashCode}, as the index holds it
+ * @param tagCodes the {@link String#hashCode} of each tag, as stored in the consume queue
  * @param version grows with each change; milliseconds since 1970 by the client's clock
- * @param expressionType {@code TAG}, {@code SQL92}, or a newer one's name
- * @param classFilter whether the original's filter servers select; always false nowadays
+ * @param expressionType {@code TAG}, {@code SQL92}, or the name of a newer type
+ * @param classFilter whether Apache RocketMQ's filter servers do the filtering; always false in current clients
  */
 public record Subscription(
         String topic,
@@ -37,15 +39,14 @@ public record Subscription(
     public static final String SQL92 = "SQL92";
 
     private static final String WHAT = "subscription";
-    private static final int MOST_TAGS = 32_768;
+    private static final int MAX_TAGS = 32_768;
 
-    /** Copies the collections. */
     public Subscription {
         tags = tags.isEmpty() ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(new TreeSet<>(tags));
         tagCodes = List.copyOf(tagCodes);
     }
 
-    /** A subscription by tags, as the original's clients make it of an expression. */
+    /** Parses a tag expression in the same way as Apache RocketMQ's clients. */
     public static Subscription toTags(String topic, String expression, long version) {
         SortedSet<String> tags = new TreeSet<>();
         if (!expression.isBlank() && !expression.equals("*")) {
@@ -64,7 +65,7 @@ public record Subscription(
         return new Subscription(topic, expression, new TreeSet<>(), List.of(), version, SQL92, false);
     }
 
-    /** Whether tags select. */
+    /** Whether the subscription filters by tags. */
     public boolean isByTags() {
         return expressionType.isEmpty() || expressionType.equals(TAG);
     }
@@ -78,7 +79,7 @@ public record Subscription(
                         : expressionType.equals(other.expressionType) && expression.equals(other.expression));
     }
 
-    /** Writes it as a value within a document. */
+    /** Writes this object as a nested JSON value. */
     public void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeBooleanField("classFilterMode", classFilter);
@@ -99,11 +100,11 @@ public record Subscription(
         json.writeEndObject();
     }
 
-    /** Reads it as a value within a document; refused when it has no topic, or more than 32,768 tags. */
+    /** Reads a nested JSON value. Rejects it if it has no topic, or more than 32,768 tags. */
     public static Subscription read(JsonParser json) throws IOException {
         Parts parts = new Parts();
-        Json.object(WHAT, json, parts::take);
-        return parts.whole();
+        Json.object(WHAT, json, parts::readField);
+        return parts.build();
     }
 
     private static final class Parts {
@@ -115,7 +116,7 @@ public record Subscription(
         private String type = TAG;
         private boolean classFilter;
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "topic" -> topic = orElse(BoundedText.name(WHAT, "topic", value), "");
                 case "subString" -> expression = orElse(BoundedText.of(WHAT, "subString", value), "*");
@@ -125,12 +126,12 @@ public record Subscription(
                         if (tag != null) {
                             tags.add(tag);
                         }
-                        bound(tags.size());
+                        checkTagCount(tags.size());
                     });
                 case "codeSet" ->
                     Json.list(WHAT, value, element -> {
                         codes.add(Json.integer(WHAT, element));
-                        bound(codes.size());
+                        checkTagCount(codes.size());
                     });
                 case "subVersion" -> version = Json.number(WHAT, value);
                 case "expressionType" -> type = orElse(BoundedText.name(WHAT, "expressionType", value), TAG);
@@ -139,7 +140,7 @@ public record Subscription(
             }
         }
 
-        Subscription whole() {
+        Subscription build() {
             if (topic.isBlank()) {
                 throw Json.refused(WHAT, "it must have a topic");
             }
@@ -147,9 +148,9 @@ public record Subscription(
             return new Subscription(topic, expression, tags, codes, version, type, classFilter);
         }
 
-        private static void bound(int size) {
-            if (size > MOST_TAGS) {
-                throw Json.refused(WHAT, "it has more than " + MOST_TAGS + " tags; use fewer, or *");
+        private static void checkTagCount(int size) {
+            if (size > MAX_TAGS) {
+                throw Json.refused(WHAT, "it has more than " + MAX_TAGS + " tags; use fewer, or *");
             }
         }
 

@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a broker's table that a peer asks for: readers of 5.5 take long ones in pages, all others the whole.
+ * The requested page of a broker's table. 5.5 clients read long tables in pages; all others read the whole table.
  *
- * @param from how many entries the reader has already; null for none
- * @param most entries that it takes at once; null for all
- * @param version of the table that it has these entries of; null when it has none
+ * @param from the number of entries that the client already has; null for none
+ * @param most the maximum page size; null for all entries
+ * @param version the table version that those entries came from; null if the client has none
  */
 public record TablePage(
         @Nullable Integer from,
@@ -41,28 +41,30 @@ public record TablePage(
         return count == null ? null : (Integer) count.intValue();
     }
 
-    ExtFields toExt(String fromName, String mostName) {
+    ExtFields toExt(String fromName, String maxName) {
         String text = version == null ? null : new String(DataVersionCodec.encode(version), StandardCharsets.UTF_8);
         return ExtFields.builder()
                 .put(fromName, from)
                 .put("dataVersion", text)
-                .put(mostName, most)
+                .put(maxName, most)
                 .build();
     }
 
     /**
-     * Cuts it out of a table. A reader whose table has changed meanwhile gets it from the start.
+     * Returns this page of a table. If the table has changed since the client's last page, it starts from the
+     * beginning.
      *
-     * <p>Readers of 5.5.0 hold a table for complete when one entry is missing, so never is one left over. Source: {@code
-     * getAllTopicConfig} and {@code getAllSubscriptionGroup} of the original's {@code MQClientAPIImpl}.
+     * <p>5.5.0 clients consider a table complete when one entry is still missing, so a page never leaves exactly one
+     * entry. Source: {@code getAllTopicConfig} and {@code getAllSubscriptionGroup} of Apache RocketMQ's
+     * {@code MQClientAPIImpl}.
      *
-     * @param now version of the table
+     * @param currentVersion the current version of the table
      */
-    public <V> SortedMap<String, V> of(SortedMap<String, V> table, DataVersion now) {
+    public <V> SortedMap<String, V> of(SortedMap<String, V> table, DataVersion currentVersion) {
         if (most == null && from == null) {
             return table;
         }
-        int start = from == null || !now.equals(version) ? 0 : from;
+        int start = from == null || !currentVersion.equals(version) ? 0 : from;
         long end = most == null ? Integer.MAX_VALUE : (long) start + Math.max(1, most);
         if (end == table.size() - 1L) {
             end++;

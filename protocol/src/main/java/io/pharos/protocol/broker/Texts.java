@@ -6,7 +6,7 @@ import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.Collection;
 
-/** Lists of texts in bodies, or as their one member. */
+/** Reads and writes lists of strings in JSON bodies. */
 final class Texts {
     private static final String FINDINGS = "findings";
 
@@ -28,19 +28,21 @@ final class Texts {
         json.writeEndArray();
     }
 
-    /** What is wrong in a group, which the original does not say; nothing when nothing is. */
+    /** Writes the problems of a group, a Pharos extension. Writes nothing if there are none. */
     static void writeFindings(JsonGenerator json, Collection<String> findings) throws IOException {
         if (!findings.isEmpty()) {
             write(json, FINDINGS, findings);
         }
     }
 
-    /** Adds the current value to {@code into} when it is what {@link #writeFindings} wrote, else skips it. */
+    /**
+     * Adds the current value to {@code into} if it is the field that {@link #writeFindings} writes. Otherwise skips it.
+     */
     static void readFindings(String what, String name, JsonParser json, Collection<String> into) throws IOException {
         read(what, name.equals(FINDINGS), json, into);
     }
 
-    /** Adds the texts of the current list to {@code into} when they are wanted, else skips the value. */
+    /** Adds the strings of the current list to {@code into} if {@code wanted} is true. Otherwise skips the value. */
     static void read(String what, boolean wanted, JsonParser json, Collection<String> into) throws IOException {
         if (!wanted) {
             json.skipChildren();

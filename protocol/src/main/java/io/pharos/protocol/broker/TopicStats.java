@@ -11,21 +11,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The ends of the queues of a topic: the answer to GET_TOPIC_STATS_INFO (202). Immutable. Source: the original's {@code
- * TopicStatsTable}.
+ * The offset ranges of a topic's queues: the response to GET_TOPIC_STATS_INFO (202). Immutable. Source: Apache
+ * RocketMQ's {@code TopicStatsTable}.
  *
  * @param queues by queue
- * @param putTps messages that come in; per second
+ * @param putTps messages stored per second
  */
 public record TopicStats(SortedMap<MessageQueue, Ends> queues, double putTps) {
     private static final String WHAT = "topic stats";
 
-    /** Copies the map. */
     public TopicStats {
         queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -37,9 +35,9 @@ public record TopicStats(SortedMap<MessageQueue, Ends> queues, double putTps) {
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws RequestFailed when it is no such body
+     * @throws RequestFailed if the body is malformed
      */
     public static TopicStats decode(ByteBuffer body) {
         return ObjectKeys.read(WHAT, body, json -> {
@@ -57,11 +55,11 @@ public record TopicStats(SortedMap<MessageQueue, Ends> queues, double putTps) {
     }
 
     /**
-     * The ends of a queue. Source: the original's {@code TopicOffset}.
+     * The offset range of a queue. Source: Apache RocketMQ's {@code TopicOffset}.
      *
      * @param min offset of the oldest message
-     * @param max offset of the next message to come
-     * @param lastUpdateMillis when the newest message was stored; 0 when there never was one, -1 when it cannot be told
+     * @param max offset of the next message to be stored
+     * @param lastUpdateMillis when the newest message was stored; 0 when there never was one, -1 if unknown
      */
     public record Ends(long min, long max, long lastUpdateMillis) {
         private static void write(JsonGenerator json, Ends ends) throws IOException {

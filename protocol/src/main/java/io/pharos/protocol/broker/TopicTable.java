@@ -15,13 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All topics of a broker: the file {@code topics.json} and, with more around them, the answer to GET_ALL_TOPIC_CONFIG.
- * Immutable. Source: the original's {@code TopicConfigSerializeWrapper}.
+ * All topics of a broker: the file {@code topics.json}, and the main part of the response to GET_ALL_TOPIC_CONFIG.
+ * Immutable. Source: Apache RocketMQ's {@code TopicConfigSerializeWrapper}.
  *
- * @param dataVersion moves with each change
+ * @param dataVersion changes with each update
  * @param topics by name
- * @param others by topic, members of its settings that no {@link TopicConfig} has: what a newer broker wrote and gets back.
- *     By name, as JSON
+ * @param others by topic and field name, the raw JSON of fields that {@link TopicConfig} lacks. They are preserved for
+ *     the newer broker that wrote them
  */
 public record TopicTable(
         DataVersion dataVersion,
@@ -29,13 +29,12 @@ public record TopicTable(
         SortedMap<String, SortedMap<String, String>> others) {
     private static final String WHAT = "topic table";
 
-    /** Shows the maps unmodifiable; they must not be changed by the caller. */
+    /** Wraps the maps in unmodifiable views. The caller must not change them. */
     public TopicTable {
         topics = Collections.unmodifiableSortedMap(topics);
         others = Collections.unmodifiableSortedMap(others);
     }
 
-    /** The document. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -56,9 +55,9 @@ public record TopicTable(
     }
 
     /**
-     * Reads the document.
+     * Decodes the JSON document.
      *
-     * @throws io.pharos.protocol.frame.RequestFailed naming what is wrong with it
+     * @throws io.pharos.protocol.frame.RequestFailed if it is invalid
      */
     public static TopicTable decode(ByteBuffer document) {
         return Json.read(WHAT, document, json -> {

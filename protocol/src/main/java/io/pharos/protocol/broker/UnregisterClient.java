@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * UNREGISTER_CLIENT (35): a client leaves a group, or one of each kind.
  *
- * <p>Answers: 0 always. Source: the original's {@code UnregisterClientRequestHeader}.
+ * <p>Responses: 0 always. Source: Apache RocketMQ's {@code UnregisterClientRequestHeader}.
  *
  * @param clientId not blank
  * @param producerGroup null for none
@@ -20,7 +20,6 @@ public record UnregisterClient(
         String clientId,
         @Nullable String producerGroup,
         @Nullable String consumerGroup) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<UnregisterClient> SPEC =
             new RequestSpec<>(35, "UNREGISTER_CLIENT", UnregisterClient::decode);
 

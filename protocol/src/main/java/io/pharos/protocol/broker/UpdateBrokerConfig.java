@@ -6,15 +6,14 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * UPDATE_BROKER_CONFIG (25): changes configuration keys. With {@code brokerPermission} among them it is how writes to a
- * whole broker are stopped at the source.
+ * UPDATE_BROKER_CONFIG (25): changes configuration keys. Setting {@code brokerPermission} stops writes on the broker
+ * itself.
  *
- * <p>Answers: 0, 16 for a key that must not change, or 1. Source: the original's {@code AdminBrokerProcessor}.
+ * <p>Responses: 0, 16 for a key that must not change, or 1. Source: Apache RocketMQ's {@code AdminBrokerProcessor}.
  *
  * @param body lines {@code key=value} in UTF-8; shared, not copied
  */
 public record UpdateBrokerConfig(ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<UpdateBrokerConfig> SPEC =
             new RequestSpec<>(25, "UPDATE_BROKER_CONFIG", UpdateBrokerConfig::decode);
 

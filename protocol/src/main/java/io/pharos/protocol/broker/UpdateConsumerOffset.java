@@ -7,20 +7,19 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * UPDATE_CONSUMER_OFFSET (15): commits where a group goes on in a queue; usually one-way.
+ * UPDATE_CONSUMER_OFFSET (15): commits the consumer offset of a group in a queue. Usually one-way.
  *
- * <p>Answers: 0, with a remark when the offset was not taken (a reset waits for its consumer); 1 for a stale commit;
- * 17 and 26 for an unknown topic or group; 29 for an offset that the queue cannot have. Source: the original's {@code
- * UpdateConsumerOffsetRequestHeader}.
+ * <p>Responses: 0, with a remark if the offset was ignored because a reset is pending; 1 for a stale commit; 17 and 26
+ * for an unknown topic or group; 29 for an offset that is out of range. Source: Apache RocketMQ's
+ * {@code UpdateConsumerOffsetRequestHeader}.
  *
  * @param consumerGroup not blank
  * @param topic not blank
  * @param queueId 0 or more
- * @param commitOffset of the next message to consume; checked by the handler, because its code for that is its own
+ * @param commitOffset of the next message to consume; validated by the handler, which uses a specific response code
  */
 public record UpdateConsumerOffset(String consumerGroup, String topic, int queueId, long commitOffset)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<UpdateConsumerOffset> SPEC =
             new RequestSpec<>(15, "UPDATE_CONSUMER_OFFSET", UpdateConsumerOffset::decode);
 

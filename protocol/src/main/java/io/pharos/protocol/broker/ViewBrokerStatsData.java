@@ -7,16 +7,15 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * VIEW_BROKER_STATS_DATA (315): what was counted of something in the last minute, hour and day.
+ * VIEW_BROKER_STATS_DATA (315): the statistics of one counter for the last minute, hour and day.
  *
- * <p>Answers: 0 with {@link BrokerStats} in the body, or 1 when nothing was counted under that name and key. Source: the
- * original's {@code ViewBrokerStatsDataRequestHeader}.
+ * <p>Responses: 0 with {@link BrokerStats} in the body, or 1 when nothing was counted under that name and key. Source:
+ * Apache RocketMQ's {@code ViewBrokerStatsDataRequestHeader}.
  *
- * @param statsName what is counted, as {@code TOPIC_PUT_NUMS}; not blank
- * @param statsKey of what, as a topic; not blank
+ * @param statsName the counter, such as {@code TOPIC_PUT_NUMS}; not blank
+ * @param statsKey the counted object, such as a topic; not blank
  */
 public record ViewBrokerStatsData(String statsName, String statsKey) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ViewBrokerStatsData> SPEC =
             new RequestSpec<>(315, "VIEW_BROKER_STATS_DATA", ViewBrokerStatsData::decode);
 

@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * VIEW_MESSAGE_BY_ID (33): the message at an offset of the commit log, which its id names.
  *
- * <p>Answers: 0 with the record; 1 when there is none. Source: the original's {@code ViewMessageRequestHeader} and {@code
- * QueryMessageProcessor}.
+ * <p>Responses: 0 with the record; 1 when there is none. Source: Apache RocketMQ's {@code ViewMessageRequestHeader} and
+ * {@code QueryMessageProcessor}.
  *
- * @param topic of the message as the sender knows it; null from clients of 4.x, which don't say it
+ * @param topic of the message as the sender knows it; null from clients of 4.x, which do not send it
  * @param offset in the commit log
  */
 public record ViewMessageById(@Nullable String topic, long offset) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ViewMessageById> SPEC =
             new RequestSpec<>(33, "VIEW_MESSAGE_BY_ID", ViewMessageById::decode);
 

@@ -1,4 +1,4 @@
-/** Requests to a broker and from it, one record each, and the values in their bodies. */
+/** The requests that a broker receives and sends, one record each, and the values in their bodies. */
 @NullMarked
 package io.pharos.protocol.broker;
 

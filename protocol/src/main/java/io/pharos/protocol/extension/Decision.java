@@ -6,16 +6,17 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator decided last about one key: writes are stopped, or allowed again. Of two decisions about one key the
- * greater one holds, on every name server, in whatever order they arrive.
+ * An operator's latest decision for one fence key: writes are stopped, or allowed again. Of two decisions for one key,
+ * the greater one wins on every name server, regardless of arrival order.
  *
- * @param key what it is about
- * @param stamp when, for the order of decisions
- * @param fenced whether writes are stopped; false for a lifted fence, which is kept so that no older decision returns
- * @param atMillis when, by the clock of the name server that took it, since 1970-01-01 UTC
- * @param by who decided
- * @param reason why; at most {@link #MAX_REASON} characters, may be empty
- * @param expiresAtMillis from when on the fence no longer holds, since 1970-01-01 UTC; null for never, and when lifted
+ * @param key the broker or topic that it applies to
+ * @param stamp orders the decisions
+ * @param fenced whether writes are stopped. A lifted fence is kept with false, so that an older decision cannot come
+ *     back
+ * @param atMillis when it was made, in epoch milliseconds by the clock of the name server that accepted it
+ * @param by the operator
+ * @param reason at most {@link #MAX_REASON} characters; may be empty
+ * @param expiresAtMillis when the fence expires, in epoch milliseconds; null if it never expires or is lifted
  */
 public record Decision(
         FenceKey key,
@@ -25,33 +26,33 @@ public record Decision(
         By by,
         String reason,
         @Nullable Long expiresAtMillis) implements Comparable<Decision> {
-    /** Bound of a reason in characters. */
+    /** The maximum length of a reason, in characters. */
     public static final int MAX_REASON = 256;
 
-    /** Bound of an address or a credential's name in characters. */
+    /** The maximum length of an address or a credential name, in characters. */
     public static final int MAX_BY = 128;
 
-    /** Latest time that a decision can name: 13 digits, in the year 2286. */
+    /** The latest time that a decision can have: 13 digits, in the year 2286. */
     public static final long MAX_MILLIS = Stamp.MAX_MILLIS;
 
-    /** Honest equal stamps are one decision; of forged ones the same is the greater everywhere. */
+    /** Equal stamps normally mean the same decision. The tie-break makes all name servers agree on forged ones too. */
     private static final Comparator<Decision> ORDER =
             Comparator.comparing(Decision::stamp).thenComparing(Decision::toString);
 
     /**
-     * Who decided.
+     * The operator that made a decision.
      *
      * @param address {@code ip:port} that the request came from; at most {@link #MAX_BY} characters
-     * @param credential name of the credential that it was signed with; null when it was not
+     * @param credential the name of the credential that signed the request; null if it was unsigned
      */
     public record By(String address, @Nullable String credential) {}
 
-    /** Whether it stops writes at a time. */
+    /** Whether the decision stops writes at the given time. */
     public boolean holdsAt(long nowMillis) {
         return fenced && (expiresAtMillis == null || nowMillis < expiresAtMillis);
     }
 
-    /** When it became a thing of the past: lifted or expired. {@link Long#MAX_VALUE} for a fence without an end. */
+    /** When the fence was lifted or expires. {@link Long#MAX_VALUE} for a fence without an expiry. */
     public long overSinceMillis() {
         if (!fenced) {
             return stamp.millis();
@@ -59,7 +60,7 @@ public record Decision(
         return expiresAtMillis == null ? Long.MAX_VALUE : expiresAtMillis;
     }
 
-    /** Reason why no name server can have taken it; null when it is fine. */
+    /** Returns why the decision is invalid, or null if it is valid. */
     public @Nullable String problem() {
         String problem = key.problem();
         problem = problem == null ? textProblem("reason", reason, MAX_REASON) : problem;
@@ -70,7 +71,7 @@ public record Decision(
         return problem == null && expiresAtMillis != null ? timeProblem("expiresAt", expiresAtMillis) : problem;
     }
 
-    /** Reason against a text: too long, control characters, line separators; null when it is fine. */
+    /** Returns why a text is invalid (too long, control characters, line separators), or null if it is valid. */
     public static @Nullable String textProblem(String name, String text, int max) {
         if (text.length() > max) {
             return name + " [" + Quoted.bounded(text) + "] has " + text.length() + " characters, at most " + max
@@ -82,7 +83,7 @@ public record Decision(
                 : null;
     }
 
-    /** For logs. */
+    /** Describes the decision for logs. */
     public String shown() {
         String credential = by.credential();
         return (fenced ? "stopped" : "allowed")

@@ -14,20 +14,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decisions as a JSON body: the answer to {@link ListFences}, and what a name server keeps on disk. Deeply immutable.
+ * Decisions as a JSON body: the response to {@link ListFences}, and the form that a name server persists. Deeply
+ * immutable.
  *
- * @param nowMillis clock of the name server that wrote it, since 1970-01-01 UTC
- * @param decisions at most one of a key
+ * @param nowMillis the clock of the name server that wrote it, in epoch milliseconds
+ * @param decisions at most one per key
  */
 public record DecisionList(long nowMillis, List<Decision> decisions) {
     private static final String WHAT = "decision list";
 
-    /** Copies the list. */
     public DecisionList {
         decisions = List.copyOf(decisions);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -38,7 +37,7 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
         });
     }
 
-    /** Reads a body; one bad decision refuses all of it. */
+    /** Decodes a body. One invalid decision rejects the whole body. */
     public static DecisionList decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             long[] now = {0};
@@ -85,7 +84,7 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
         }
         while (json.nextToken() == JsonToken.START_OBJECT) {
             Fields fields = new Fields();
-            Json.object(what, json, (name, value) -> fields.take(what, name, value));
+            Json.object(what, json, (name, value) -> fields.readField(what, name, value));
             Decision decision = fields.decision(what);
             if (!keys.add(decision.key())) {
                 throw Json.refused(what, "two decisions about " + decision.key().shown());
@@ -104,7 +103,7 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
         }
     }
 
-    /** The members of one decision, as they come. */
+    /** Collects the fields of one decision during parsing. */
     private static final class Fields {
         private String topic = "";
         private String cluster = "";
@@ -117,13 +116,13 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
         private String reason = "";
         private @Nullable Long expiresAt;
 
-        void take(String what, String name, JsonParser value) throws IOException {
+        void readField(String what, String name, JsonParser value) throws IOException {
             switch (name) {
                 case "topic" -> topic = text(value);
                 case "cluster" -> cluster = text(value);
                 case "brokerName" -> brokerName = text(value);
                 case "stamp" -> stamp = text(value);
-                case "fenced" -> fenced = truth(what, value);
+                case "fenced" -> fenced = readFenced(what, value);
                 case "since" -> since = Json.number(what, value);
                 case "address" -> address = Json.text(value);
                 case "credential" -> credential = Json.text(value);
@@ -157,7 +156,7 @@ public record DecisionList(long nowMillis, List<Decision> decisions) {
             return text == null ? "" : text;
         }
 
-        private static boolean truth(String what, JsonParser value) {
+        private static boolean readFenced(String what, JsonParser value) {
             JsonToken token = value.currentToken();
             if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) {
                 throw Json.refused(what, "fenced must be true or false");

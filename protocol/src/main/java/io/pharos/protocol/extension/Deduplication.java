@@ -45,7 +45,9 @@ public final class Deduplication {
      */
     public record Receipt(int queueId, long queueOffset, String uniqueKey) {}
 
-    /** A window in milliseconds: 0 for {@code off}, and -1 unless it is 1s to 24h in whole seconds, minutes or hours. */
+    /**
+     * A window in milliseconds: 0 for {@code off}, and -1 unless it is 1s to 24h in whole seconds, minutes or hours.
+     */
     public static long parseWindow(String text) {
         if (text.equals("off")) {
             return 0;

@@ -8,19 +8,19 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * EXPLAIN_ROUTE (31020): asks why a route query (105) is answered as it is. An extension.
+ * EXPLAIN_ROUTE (31020): explains the response to a route query (105). An extension.
  *
- * <p>Answers: 0 with a {@link RouteExplanation} as the body, also when nobody has the topic.
+ * <p>Responses: 0 with a {@link RouteExplanation} as the body, also if no broker has the topic.
  *
  * @param topic name, not blank
- * @param clientAddress {@code ip} or {@code ip:port} of the client whose answer is meant; null for one that may ask
- * @param zone that the client asks for; null when it asks for none
+ * @param clientAddress {@code ip} or {@code ip:port} of the client whose query to explain; null for a client that is
+ *     allowed to query
+ * @param zone the zone that the client requests; null for none
  */
 public record ExplainRoute(
         String topic,
         @Nullable String clientAddress,
         @Nullable String zone) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ExplainRoute> SPEC =
             new RequestSpec<>(31_020, "EXPLAIN_ROUTE", ExplainRoute::decode);
 

@@ -1,8 +1,8 @@
 package io.pharos.protocol.extension;
 
-/** Codes of answers that the original does not have; given to peers alone that asked for them. */
+/** Response codes that Apache RocketMQ does not have. They are sent only to peers that opt in. */
 public final class ExtensionCodes {
-    /** The asker's revision is the current one: fields of the answer, no body. */
+    /** The client's revision is current. The response has header fields but no body. */
     public static final int ROUTE_UNCHANGED = 31_090;
 
     private ExtensionCodes() {}

@@ -5,7 +5,10 @@ import java.util.List;
 
 /** The requests that Pharos adds. */
 public final class ExtensionRequests {
-    /** All that a name server answers, by code. {@link RouteChanged} and {@link Probe} are not among them: it sends those. */
+    /**
+     * The extension requests that a name server handles, by code. {@link RouteChanged} and {@link Probe} are not
+     * included, because the name server sends them.
+     */
     public static final List<RequestSpec<?>> ALL = List.of(
             SetFence.SPEC,
             LiftFence.SPEC,

@@ -10,30 +10,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to {@link GetDecisions}. Deeply immutable.
+ * The state of a peer name server: the response to {@link GetDecisions}. Deeply immutable.
  *
- * @param node of the answering name server, see {@link Stamp}
- * @param nowMillis its clock, since 1970-01-01 UTC
- * @param decisions all that it remembers, lifted and expired fences included; at most one of a key
- * @param brokers that it has in its routes; null when they are too many to name
+ * @param node the id of the responding name server; see {@link Stamp}
+ * @param nowMillis its clock, in epoch milliseconds
+ * @param decisions all its decisions, including lifted and expired fences; at most one per key
+ * @param brokers the brokers in its routes; null if there are too many to list
  */
 public record FellowNews(
         String node,
         long nowMillis,
         List<Decision> decisions,
         @Nullable List<SeenBroker> brokers) {
-    /** Brokers that are named at most. */
+    /** The maximum number of listed brokers. */
     public static final int MAX_BROKERS = 5_000;
 
-    private static final String WHAT = "news of a fellow";
+    private static final String WHAT = "peer name server state";
 
-    /** Copies the lists. */
     public FellowNews {
         decisions = List.copyOf(decisions);
         brokers = brokers == null ? null : List.copyOf(brokers);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -49,23 +47,23 @@ public record FellowNews(
         });
     }
 
-    /** Reads a body; one bad entry refuses all of it. */
+    /** Decodes a body. One invalid entry rejects the whole body. */
     public static FellowNews decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             Fields fields = new Fields();
-            Json.object(WHAT, json, fields::take);
+            Json.object(WHAT, json, fields::readField);
             return fields.news();
         });
     }
 
-    /** The members, as they come. */
+    /** Collects the fields during parsing. */
     private static final class Fields {
         private String node = "";
         private long now = -1;
         private @Nullable List<Decision> decisions;
         private @Nullable List<SeenBroker> brokers;
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "node" -> node = Objects.requireNonNullElse(Json.text(value), "");
                 case "now" -> now = Json.number(WHAT, value);

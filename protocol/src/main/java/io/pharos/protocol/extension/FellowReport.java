@@ -11,26 +11,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to {@link GetDivergence}. Deeply immutable.
+ * The status of the peer name servers: the response to {@link GetDivergence}. Deeply immutable.
  *
- * @param fellows one entry for each that is configured, in the order of the configuration
+ * @param fellows one entry per configured peer, in configuration order
  */
 public record FellowReport(List<Entry> fellows) {
-    private static final String WHAT = "report on fellows";
+    private static final String WHAT = "peer name server report";
 
-    /** Copies the list. */
     public FellowReport {
         fellows = List.copyOf(fellows);
     }
 
     /**
-     * How the name server stands with one fellow.
+     * The status of one peer name server.
      *
      * @param address as configured
      * @param state lower-case word, see {@code docs/protocol-extensions.md}
-     * @param ageMillis since its last good answer; null when there was none
-     * @param missingHere brokers that it sees and the answering name server doesn't, for two polls or longer
-     * @param missingThere brokers that the answering name server sees and it doesn't, for two polls or longer
+     * @param ageMillis the time since its last valid response; null if there was none
+     * @param missingHere brokers that only the peer has seen for at least two polls
+     * @param missingThere brokers that only the responding name server has seen for at least two polls
      */
     public record Entry(
             String address,
@@ -38,14 +37,12 @@ public record FellowReport(List<Entry> fellows) {
             @Nullable Long ageMillis,
             List<SeenBroker> missingHere,
             List<SeenBroker> missingThere) {
-        /** Copies the lists. */
         public Entry {
             missingHere = List.copyOf(missingHere);
             missingThere = List.copyOf(missingThere);
         }
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -69,7 +66,6 @@ public record FellowReport(List<Entry> fellows) {
         });
     }
 
-    /** Reads a body. */
     public static FellowReport decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             List<Entry> fellows = new ArrayList<>();
@@ -88,11 +84,11 @@ public record FellowReport(List<Entry> fellows) {
 
     private static Entry entry(JsonParser json) throws IOException {
         Fields fields = new Fields();
-        Json.object(WHAT, json, fields::take);
+        Json.object(WHAT, json, fields::readField);
         return new Entry(fields.address, fields.state, fields.age, fields.missingHere, fields.missingThere);
     }
 
-    /** The members of one entry, as they come. */
+    /** Collects the fields of one entry during parsing. */
     private static final class Fields {
         private String address = "";
         private String state = "";
@@ -100,7 +96,7 @@ public record FellowReport(List<Entry> fellows) {
         private List<SeenBroker> missingHere = List.of();
         private List<SeenBroker> missingThere = List.of();
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "address" -> address = Objects.requireNonNullElse(Json.text(value), "");
                 case "state" -> state = Objects.requireNonNullElse(Json.text(value), "");

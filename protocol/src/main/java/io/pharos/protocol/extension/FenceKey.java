@@ -6,7 +6,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fence stops writes to: a broker, a topic on one broker, or a topic everywhere.
+ * The target of a write fence: a broker, a topic on one broker, or a topic everywhere.
  *
  * @param topic empty for all topics of the broker
  * @param cluster of the broker; empty for a topic everywhere
@@ -22,22 +22,22 @@ public record FenceKey(String topic, String cluster, String brokerName) implemen
         return new FenceKey("", cluster, brokerName);
     }
 
-    /** A topic wherever it is. */
+    /** A topic on all brokers. */
     public static FenceKey topic(String topic) {
         return new FenceKey(topic, "", "");
     }
 
-    /** Whether it is about all topics of a broker. */
+    /** Whether the key covers all topics of a broker. */
     public boolean isBroker() {
         return topic.isEmpty();
     }
 
-    /** Whether it is about a topic wherever it is. */
+    /** Whether the key covers a topic on all brokers. */
     public boolean isEverywhere() {
         return brokerName.isEmpty();
     }
 
-    /** Reason why nothing can be of this name; null when it is fine. */
+    /** Returns why the key is invalid, or null if it is valid. */
     public @Nullable String problem() {
         if (topic.isEmpty() && brokerName.isEmpty()) {
             return "neither brokerName nor topic is given; name one of them or both";
@@ -52,7 +52,7 @@ public record FenceKey(String topic, String cluster, String brokerName) implemen
         return problem == null ? Names.clusterNameProblem(cluster) : problem;
     }
 
-    /** For logs and remarks. */
+    /** Describes the key for logs and remarks. */
     public String shown() {
         String broker = isEverywhere()
                 ? ""

@@ -7,14 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * FIND_WAITING_MESSAGES (31132): the delayed, timed and half messages of a topic that have an id or key and still wait. An extension.
+ * FIND_WAITING_MESSAGES (31132): the delayed, timed and half messages of a topic that have an id or key and still wait.
+ * An extension.
  *
  * <p>Response: 0 with their records.
  *
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
 public record FindWaitingMessages(String topic, String key, boolean isId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<FindWaitingMessages> SPEC =
             new RequestSpec<>(31_132, "FIND_WAITING_MESSAGES", FindWaitingMessages::decode);
 

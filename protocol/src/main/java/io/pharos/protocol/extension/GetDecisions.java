@@ -7,19 +7,20 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GET_DECISIONS (31004): a name server asks a fellow what its operators decided and which brokers it sees. An extension.
+ * GET_DECISIONS (31004): a name server fetches the fence decisions and the broker list of a peer name server. An
+ * extension.
  *
- * <p>Answers: 0 with {@link Answer} and {@link FellowNews} as the body, signed where the fellow has a credential for it.
+ * <p>Responses: 0 with {@link Answer}, and {@link FellowNews} as the body. The response is signed if the peer has a
+ * credential for that.
  *
- * @param nonce that the answer must repeat, so that a signed one cannot be sent again; null for none
+ * @param nonce the response must repeat it, which prevents the replay of a signed response; null for none
  */
 public record GetDecisions(@Nullable String nonce) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetDecisions> SPEC =
             new RequestSpec<>(31_004, "GET_DECISIONS", GetDecisions::decode);
 
     private static final String NONCE = "nonce";
-    private static final String ANSWERS = "answers";
+    private static final String REQUEST_CODE = "answers";
 
     private static GetDecisions decode(Command command) {
         return new GetDecisions(command.ext().get(NONCE));
@@ -36,26 +37,24 @@ public record GetDecisions(@Nullable String nonce) implements Request {
     }
 
     /**
-     * The fields of an answer. They say what is answered, so that a signed request is never taken for an answer.
+     * Header of the response. It identifies the request, so that a signed request cannot be mistaken for a response.
      *
-     * @param code of the request that is answered; null from a fellow that does not say
+     * @param code the request code; null if the peer does not send it
      * @param nonce of the request
      */
     public record Answer(@Nullable String code, @Nullable String nonce) {
 
-        /** The fields of the answer to a request. */
+        /** The fields of the response to a request. */
         public static Answer to(GetDecisions request) {
             return new Answer(Integer.toString(SPEC.code()), request.nonce());
         }
 
-        /** Reads the fields. */
         public static Answer decode(ExtFields ext) {
-            return new Answer(ext.get(ANSWERS), ext.get(NONCE));
+            return new Answer(ext.get(REQUEST_CODE), ext.get(NONCE));
         }
 
-        /** Writes the fields. */
         public ExtFields toExt() {
-            return ExtFields.builder().put(ANSWERS, code).put(NONCE, nonce).build();
+            return ExtFields.builder().put(REQUEST_CODE, code).put(NONCE, nonce).build();
         }
     }
 }

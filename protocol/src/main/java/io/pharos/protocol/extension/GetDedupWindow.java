@@ -12,7 +12,6 @@ import io.pharos.protocol.frame.RequestSpec;
  * <p>Response: 0, with {@link Deduplication#WINDOW_FIELD} if the topic has a window.
  */
 public record GetDedupWindow(String topic) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetDedupWindow> SPEC =
             new RequestSpec<>(31_130, "GET_DEDUP_WINDOW", GetDedupWindow::decode);
 

@@ -5,13 +5,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_DIVERGENCE (31005): asks how a name server stands with its fellows, and which brokers only one of them sees. An
+ * GET_DIVERGENCE (31005): returns the status of a name server's peers, and the brokers that only one side sees. An
  * extension.
  *
- * <p>Answers: 0 with a {@link FellowReport} as the body.
+ * <p>Responses: 0 with a {@link FellowReport} as the body.
  */
 public record GetDivergence() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetDivergence> SPEC =
             new RequestSpec<>(31_005, "GET_DIVERGENCE", GetDivergence::decode);
 

@@ -8,21 +8,20 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * LIFT_FENCE (31002): allows writes again that one fence stopped; others that bear on the same topic go on. An extension.
+ * LIFT_FENCE (31002): lifts one write fence. Other fences on the same topic stay in effect. An extension.
  *
- * <p>Answers: 0 with the fields of {@link SetFence.Answer} when the decision is on disk and in the routes.
+ * <p>Responses: 0 with the fields of {@link SetFence.Answer} when the decision is on disk and in the routes.
  *
  * @param cluster of the broker; null for any
  * @param brokerName null for a topic everywhere
  * @param topic null for all topics of the broker
- * @param reason why; null or empty for none, at most {@link Decision#MAX_REASON} characters
+ * @param reason null or empty for none; at most {@link Decision#MAX_REASON} characters
  */
 public record LiftFence(
         @Nullable String cluster,
         @Nullable String brokerName,
         @Nullable String topic,
         @Nullable String reason) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<LiftFence> SPEC = new RequestSpec<>(31_002, "LIFT_FENCE", LiftFence::decode);
 
     private static LiftFence decode(Command command) {

@@ -5,12 +5,11 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * LIST_FENCES (31003): asks which fences hold, by whom, since when and why. An extension.
+ * LIST_FENCES (31003): lists the active fences with their operator, start time and reason. An extension.
  *
- * <p>Answers: 0 with a {@link DecisionList} as the body, which has no lifted and no expired fences.
+ * <p>Responses: 0 with a {@link DecisionList} as the body, which has no lifted and no expired fences.
  */
 public record ListFences() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ListFences> SPEC = new RequestSpec<>(31_003, "LIST_FENCES", ListFences::decode);
 
     private static ListFences decode(Command ignored) {

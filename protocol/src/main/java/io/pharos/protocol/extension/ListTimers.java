@@ -20,7 +20,6 @@ import java.util.List;
  * @param from the lowest key to list
  */
 public record ListTimers(TimerKey from) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ListTimers> SPEC = new RequestSpec<>(31_052, "LIST_TIMERS", ListTimers::decode);
 
     /** A pending timed message. The record has its destination in {@code REAL_TOPIC} and {@code REAL_QID}. */

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListTransactions(
         @Nullable String topic, @Nullable String producerGroup, long from) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ListTransactions> SPEC =
             new RequestSpec<>(31_050, "LIST_TRANSACTIONS", ListTransactions::decode);
 

@@ -19,14 +19,12 @@ import java.util.List;
  * @param keys at most {@link #MAX_KEYS}, in the body; those that are not pending are ignored
  */
 public record RemoveTimers(List<TimerKey> keys) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<RemoveTimers> SPEC =
             new RequestSpec<>(31_053, "REMOVE_TIMERS", RemoveTimers::decode);
 
     /** The most keys in a request, and the most timers in a page of {@link ListTimers}. */
     public static final int MAX_KEYS = 512;
 
-    /** Copies the list. */
     public RemoveTimers {
         keys = List.copyOf(keys);
     }

@@ -15,7 +15,6 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param commit false to roll back
  */
 public record ResolveTransaction(String id, boolean commit) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<ResolveTransaction> SPEC =
             new RequestSpec<>(31_051, "RESOLVE_TRANSACTION", ResolveTransaction::decode);
 

@@ -5,14 +5,13 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * ROUTE_CHANGED (31012): a name server tells a client that watches what the routes of some topics are now.
+ * ROUTE_CHANGED (31012): a name server pushes the current routes of some topics to a client that watches them.
  *
- * <p>Answers: none, it is sent one-way.
+ * <p>Responses: none, it is sent one-way.
  *
  * @param body {@link io.pharos.protocol.route.RouteStates}; shared, not copied
  */
 public record RouteChanged(ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<RouteChanged> SPEC =
             new RequestSpec<>(31_012, "ROUTE_CHANGED", command -> new RouteChanged(command.body()));
 

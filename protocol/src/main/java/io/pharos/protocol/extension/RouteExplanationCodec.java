@@ -58,7 +58,7 @@ final class RouteExplanationCodec {
     static RouteExplanation decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             Fields fields = new Fields();
-            Json.object(WHAT, json, fields::take);
+            Json.object(WHAT, json, fields::readField);
             return fields.explanation();
         });
     }
@@ -132,7 +132,7 @@ final class RouteExplanationCodec {
         return list;
     }
 
-    /** The members, as they come. */
+    /** Collects the fields during parsing. */
     private static final class Fields {
         private String topic = "";
         private @Nullable String clientAddress;
@@ -148,7 +148,7 @@ final class RouteExplanationCodec {
         private int brokersLeftOut;
         private List<Left> left = List.of();
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "topic" -> topic = textOf(value);
                 case "clientAddress" -> clientAddress = Json.text(value);
@@ -198,7 +198,7 @@ final class RouteExplanationCodec {
 
         static Broker read(JsonParser json) throws IOException {
             BrokerFields fields = new BrokerFields();
-            Json.object(WHAT, json, fields::take);
+            Json.object(WHAT, json, fields::readField);
             return new Broker(
                     fields.cluster,
                     fields.brokerName,
@@ -217,7 +217,7 @@ final class RouteExplanationCodec {
                     fields.membersLeftOut);
         }
 
-        private void take(String name, JsonParser value) throws IOException {
+        private void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "cluster" -> cluster = textOf(value);
                 case "brokerName" -> brokerName = textOf(value);
@@ -249,7 +249,7 @@ final class RouteExplanationCodec {
 
         static Member read(JsonParser json) throws IOException {
             MemberFields fields = new MemberFields();
-            Json.object(WHAT, json, fields::take);
+            Json.object(WHAT, json, fields::readField);
             return new Member(
                     fields.id,
                     fields.address,
@@ -260,7 +260,7 @@ final class RouteExplanationCodec {
                     fields.peer);
         }
 
-        private void take(String name, JsonParser value) throws IOException {
+        private void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "brokerId" -> id = Json.number(WHAT, value);
                 case "address" -> address = textOf(value);
@@ -282,11 +282,11 @@ final class RouteExplanationCodec {
 
         static Left read(JsonParser json) throws IOException {
             LeftFields fields = new LeftFields();
-            Json.object(WHAT, json, fields::take);
+            Json.object(WHAT, json, fields::readField);
             return new Left(fields.cluster, fields.brokerName, fields.why, fields.agoMillis);
         }
 
-        private void take(String name, JsonParser value) throws IOException {
+        private void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "cluster" -> cluster = textOf(value);
                 case "brokerName" -> brokerName = textOf(value);

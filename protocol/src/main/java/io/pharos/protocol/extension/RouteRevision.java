@@ -3,21 +3,22 @@ package io.pharos.protocol.extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one value of the answer to one route query: {@code run-number} or {@code run-number-variant}. Equal texts mean
- * equal answers; numbers of one run rise with each change, those of different runs say nothing about each other.
+ * Identifies one version of the response to a route query: {@code run-number} or {@code run-number-variant}. Equal
+ * revisions mean equal responses. Within one run the number increases with each change; numbers of different runs are
+ * not comparable.
  *
- * @param run letters and digits that tell one run of a name server from any other
- * @param number rises with each change; 0 or more
- * @param variant letters and digits that tell apart what depends on the question's zone and JSON dialect; may be empty
+ * @param run letters and digits that identify one run of a name server
+ * @param number increases with each change; 0 or more
+ * @param variant letters and digits that distinguish the query's zone and JSON dialect; may be empty
  */
 public record RouteRevision(String run, long number, String variant) {
 
-    /** The text on the wire. */
+    /** The wire format. */
     public String text() {
         return variant.isEmpty() ? run + "-" + number : run + "-" + number + "-" + variant;
     }
 
-    /** Reads a text; null when it is no revision. */
+    /** Parses the wire format. Returns null if the text is not a revision. */
     public static @Nullable RouteRevision parse(String text) {
         int first = text.indexOf('-');
         int second = text.indexOf('-', first + 1);
@@ -34,7 +35,7 @@ public record RouteRevision(String run, long number, String variant) {
                 text.substring(0, first), Long.parseLong(number), second < 0 ? "" : text.substring(second + 1));
     }
 
-    /** Whether an answer of this revision must not replace one of the other: the other is as new, of the same run. */
+    /** Whether the other revision is from the same run and at least as new, so that this one must not replace it. */
     public boolean isOutdatedBy(RouteRevision other) {
         return run.equals(other.run) && number <= other.number;
     }

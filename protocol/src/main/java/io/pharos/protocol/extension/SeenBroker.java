@@ -29,7 +29,7 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
             .thenComparingLong(SeenBroker::brokerId)
             .thenComparing(SeenBroker::address);
 
-    /** For logs. */
+    /** Describes the broker for logs. */
     public String shown() {
         return Quoted.bounded(cluster + "/" + brokerName) + "/" + brokerId + "@" + Quoted.bounded(address);
     }
@@ -59,7 +59,7 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
         List<SeenBroker> brokers = new ArrayList<>();
         while (json.nextToken() == JsonToken.START_OBJECT) {
             Fields fields = new Fields();
-            Json.object(what, json, fields::take);
+            Json.object(what, json, fields::readField);
             brokers.add(fields.broker(what));
         }
         if (json.currentToken() != JsonToken.END_ARRAY) {
@@ -74,14 +74,14 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
         return problem == null ? Names.addressProblem(address) : problem;
     }
 
-    /** The members of one broker, as they come. */
+    /** Collects the fields of one broker during parsing. */
     private static final class Fields {
         private String cluster = "";
         private String brokerName = "";
         private @Nullable Long brokerId;
         private String address = "";
 
-        void take(String name, JsonParser value) throws IOException {
+        void readField(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "cluster" -> cluster = text(value);
                 case "brokerName" -> brokerName = text(value);

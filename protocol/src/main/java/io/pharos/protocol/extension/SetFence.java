@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * SET_FENCE (31001): stops writes to a broker, a topic on a broker, or a topic everywhere. An extension.
  *
- * <p>Answers: 0 with an {@link Answer} when the decision is on disk and in the routes.
+ * <p>Responses: 0 with an {@link Answer} when the decision is on disk and in the routes.
  *
- * @param cluster of the broker; null for the one that it is registered in
+ * @param cluster of the broker; null for the cluster in which it is registered
  * @param brokerName null for a topic everywhere
  * @param topic null for all topics of the broker
- * @param reason why; not blank, at most {@link Decision#MAX_REASON} characters
- * @param expiresAtMillis from when on it no longer holds, since 1970-01-01 UTC; null for never
+ * @param reason not blank; at most {@link Decision#MAX_REASON} characters
+ * @param expiresAtMillis when the fence expires, in epoch milliseconds; null for never
  */
 public record SetFence(
         @Nullable String cluster,
@@ -25,7 +25,6 @@ public record SetFence(
         String reason,
         @Nullable Long expiresAtMillis)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<SetFence> SPEC = new RequestSpec<>(31_001, "SET_FENCE", SetFence::decode);
 
     private static SetFence decode(Command command) {
@@ -55,17 +54,19 @@ public record SetFence(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param affected entries of routes that it bears on now: topics of the broker, or brokers that have the topic
+     * @param affected the number of route entries that it currently affects: topics of the broker, or brokers that have
+     *     the topic
      */
     public record Answer(int affected) {
-        /** Reads them from an answer; throws when the count is missing or no number from 0 on. */
+        /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer((int) new FieldReader("SET_FENCE answer", ext).number("affected", 0, Integer.MAX_VALUE));
+            return new Answer(
+                    (int) new FieldReader("SET_FENCE response", ext).number("affected", 0, Integer.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("affected", Integer.toString(affected));
         }

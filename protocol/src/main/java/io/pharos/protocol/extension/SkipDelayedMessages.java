@@ -16,7 +16,6 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param offset in the level's queue; an offset that the broker has already passed changes nothing
  */
 public record SkipDelayedMessages(int level, long offset) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<SkipDelayedMessages> SPEC =
             new RequestSpec<>(31_040, "SKIP_DELAYED_MESSAGES", SkipDelayedMessages::decode);
 

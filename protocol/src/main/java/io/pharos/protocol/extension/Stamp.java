@@ -5,12 +5,12 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment of a hybrid logical clock: tells which of two decisions is the later one, whatever the clocks of the name
- * servers that took them. On the wire {@code millis-counter-node}.
+ * A hybrid logical clock timestamp. It orders decisions even if the clocks of the name servers differ. The wire format
+ * is {@code millis-counter-node}.
  *
- * @param millis of the clock's physical part, since 1970-01-01 UTC; 0 to {@link #MAX_MILLIS}
- * @param counter tells apart stamps of one millisecond; 0 to {@link #MAX_COUNTER}
- * @param node letters and digits, 1 to 32, that no other name server has; decides between equal times
+ * @param millis the physical part, in epoch milliseconds; 0 to {@link #MAX_MILLIS}
+ * @param counter distinguishes stamps within one millisecond; 0 to {@link #MAX_COUNTER}
+ * @param node the unique id of the name server, 1 to 32 letters and digits; breaks ties
  */
 public record Stamp(long millis, long counter, String node) implements Comparable<Stamp> {
     /** Largest physical part: 13 digits, in the year 2286. */
@@ -24,12 +24,12 @@ public record Stamp(long millis, long counter, String node) implements Comparabl
             .thenComparingLong(Stamp::counter)
             .thenComparing(Stamp::node);
 
-    /** The text on the wire. */
+    /** The wire format. */
     public String text() {
         return millis + "-" + counter + "-" + node;
     }
 
-    /** Reads a text; null when it is no stamp or out of range. */
+    /** Parses the wire format. Returns null if the text is malformed or out of range. */
     public static @Nullable Stamp parse(String text) {
         String[] parts = text.split("-", -1);
         if (parts.length != 3 || !isNode(parts[2])) {
@@ -42,7 +42,7 @@ public record Stamp(long millis, long counter, String node) implements Comparabl
                 : new Stamp(millis, counter, parts[2]);
     }
 
-    /** Whether a text can name a node. */
+    /** Whether a text is a valid node id. */
     public static boolean isNode(String text) {
         return !text.isEmpty()
                 && text.length() <= MAX_NODE

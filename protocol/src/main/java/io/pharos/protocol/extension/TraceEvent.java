@@ -82,7 +82,7 @@ public record TraceEvent(String messageId, Kind kind, long millis, String group,
     /**
      * Decodes a JSON array.
      *
-     * @throws RequestFailed if it is malformed
+     * @throws io.pharos.protocol.frame.RequestFailed if it is malformed
      */
     public static List<TraceEvent> decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {

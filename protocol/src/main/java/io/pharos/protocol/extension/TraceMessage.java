@@ -14,7 +14,6 @@ import io.pharos.protocol.frame.RequestSpec;
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
 public record TraceMessage(String topic, String key, boolean isId) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<TraceMessage> SPEC =
             new RequestSpec<>(31_131, "TRACE_MESSAGE", TraceMessage::decode);
 

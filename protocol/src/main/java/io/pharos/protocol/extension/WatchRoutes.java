@@ -10,13 +10,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * WATCH_ROUTES (31010): a client wants to be told of each change of some topics' routes over this connection.
+ * WATCH_ROUTES (31010): a client subscribes to the route changes of some topics on this connection.
  *
- * <p>Answers: 0 with {@link io.pharos.protocol.route.RouteStates} as the body, or 1. Changes come as {@link RouteChanged}.
+ * <p>Responses: 0 with {@link io.pharos.protocol.route.RouteStates} as the body, or 1. Changes come as
+ * {@link RouteChanged}.
  *
  * @param acceptStandardJsonOnly as in {@link io.pharos.protocol.namesrv.GetRouteInfo}
- * @param zoneMode as there
- * @param zoneName as there
+ * @param zoneMode as in {@code GetRouteInfo}
+ * @param zoneName as in {@code GetRouteInfo}
  * @param body a {@link WatchList}; shared, not copied
  */
 public record WatchRoutes(
@@ -24,13 +25,15 @@ public record WatchRoutes(
         boolean zoneMode,
         @Nullable String zoneName,
         ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<WatchRoutes> SPEC = new RequestSpec<>(31_010, "WATCH_ROUTES", WatchRoutes::decode);
 
-    /** An ext field of the response: the name server's controller has no leader, so its routes may name a deposed master. */
+    /**
+     * An ext field of the response: the name server's controller has no leader, so its routes may name a deposed
+     * master.
+     */
     public static final String NO_QUORUM = "noQuorum";
 
-    /** Of topics, in standard JSON and without a zone. */
+    /** Creates a request for standard JSON, without a zone. */
     public static WatchRoutes of(WatchList topics) {
         return new WatchRoutes(true, false, null, ByteBuffer.wrap(topics.encode()));
     }

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compact header: code int16, language int8, version int16, opaque int32, flag int32, remark (int32 length + UTF-8),
- * extension block (int32 length + entries of int16 key length, key, int32 value length, value). Source: the original's
- * {@code RocketMQSerializable}.
+ * The compact header: code int16, language int8, version int16, opaque int32, flag int32, remark (int32 length +
+ * UTF-8), extension block (int32 length + entries of int16 key length, key, int32 value length, value). Source: Apache
+ * RocketMQ's {@code RocketMQSerializable}.
  */
 final class BinaryHeader {
     private static final byte[] NOTHING = {};
@@ -80,7 +80,7 @@ final class BinaryHeader {
         sink.put(content);
     }
 
-    /** Null for no bytes, as the original reads it. */
+    /** Returns null for length 0, as Apache RocketMQ does. */
     private static @Nullable String text(ByteBuffer from, int length) throws MalformedFrame {
         if (length < 0 || length > from.remaining()) {
             throw new MalformedFrame("text of " + length + " bytes; " + from.remaining() + " are there");

@@ -3,7 +3,7 @@ package io.pharos.protocol.frame;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
-/** The checksum that peers send along with a body, and that stored messages have of theirs. */
+/** The body checksum, used both on the wire and in stored messages. */
 public final class BodyCrc {
     private BodyCrc() {}
 

@@ -2,7 +2,7 @@ package io.pharos.protocol.frame;
 
 import java.util.Arrays;
 
-/** A growing array of bytes for headers. Not thread-safe. */
+/** A growable byte array for encoding headers. Not thread-safe. */
 final class ByteSink {
     private static final int MAX_DIGITS = 11;
 
@@ -18,25 +18,25 @@ final class ByteSink {
     }
 
     void skip(int count) {
-        room(count);
+        ensureCapacity(count);
         size += count;
     }
 
     void put(byte value) {
-        room(1);
+        ensureCapacity(1);
         bytes[size++] = value;
     }
 
     void put(byte[] values) {
-        room(values.length);
+        ensureCapacity(values.length);
         System.arraycopy(values, 0, bytes, size, values.length);
         size += values.length;
     }
 
-    /** A text whose characters are all below 128. */
+    /** Appends a string whose characters are all below 128. */
     void putAscii(String text) {
         int length = text.length();
-        room(length);
+        ensureCapacity(length);
         for (int i = 0; i < length; i++) {
             bytes[size + i] = (byte) text.charAt(i);
         }
@@ -49,7 +49,7 @@ final class ByteSink {
     }
 
     void putInt(int value) {
-        room(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         setInt(size, value);
         size += Integer.BYTES;
     }
@@ -61,9 +61,9 @@ final class ByteSink {
         bytes[index + 3] = (byte) value;
     }
 
-    /** Decimal text. */
+    /** Appends a number in decimal. */
     void putDecimal(int value) {
-        room(MAX_DIGITS);
+        ensureCapacity(MAX_DIGITS);
         long rest = Math.abs((long) value);
         if (value < 0) {
             bytes[size++] = '-';
@@ -83,7 +83,7 @@ final class ByteSink {
         return Arrays.copyOf(bytes, size);
     }
 
-    private void room(int count) {
+    private void ensureCapacity(int count) {
         if (bytes.length - size < count) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + count));
         }

@@ -7,10 +7,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The extension fields of a header: a few names with text values, in the order of the wire. Immutable.
+ * The extension fields of a header: names with string values, in wire order. Immutable.
  *
- * <p>A name that occurs twice has its last value, as in the original. Look-ups walk the fields: headers have a handful
- * of them, for which that beats hashing.
+ * <p>If a name occurs twice, the last value wins, as in Apache RocketMQ. Lookups scan linearly, which is faster than
+ * hashing for the few fields of a header.
  */
 public final class ExtFields {
     /** No fields. */
@@ -27,7 +27,6 @@ public final class ExtFields {
         return new ExtFields(new String[] {name, value});
     }
 
-    /** A builder without fields. */
     public static Builder builder() {
         return new Builder();
     }
@@ -51,7 +50,7 @@ public final class ExtFields {
         return namesAndValues.length == 0;
     }
 
-    /** Gives each name and value in wire order. */
+    /** Passes each name and value to the action, in wire order. */
     public void forEach(BiConsumer<String, String> action) {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             action.accept(namesAndValues[i], namesAndValues[i + 1]);
@@ -80,13 +79,13 @@ public final class ExtFields {
 
     /** Collects fields. Not thread-safe. */
     public static final class Builder {
-        private static final int MOST_READ = 1_000;
+        private static final int MAX_RECEIVED_FIELDS = 1_000;
 
         private final List<String> namesAndValues = new ArrayList<>(8);
 
         private Builder() {}
 
-        /** Adds a field; a null value leaves it out, as the original does. */
+        /** Adds a field; a null value is omitted, as in Apache RocketMQ. */
         public Builder put(String name, @Nullable Object value) {
             if (value != null) {
                 namesAndValues.add(name);
@@ -95,11 +94,13 @@ public final class ExtFields {
             return this;
         }
 
-        /** As {@link #put}, for what a peer sent: it may have some dozen fields, and could have millions. */
+        /**
+         * Like {@link #put}, but limits the count. A peer normally sends a few dozen fields, but could send millions.
+         */
         void read(String name, @Nullable String value) throws MalformedFrame {
             put(name, value);
-            if (namesAndValues.size() > 2 * MOST_READ) {
-                throw new MalformedFrame("header of more than " + MOST_READ + " fields");
+            if (namesAndValues.size() > 2 * MAX_RECEIVED_FIELDS) {
+                throw new MalformedFrame("header of more than " + MAX_RECEIVED_FIELDS + " fields");
             }
         }
 

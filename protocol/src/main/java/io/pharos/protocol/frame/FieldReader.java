@@ -3,8 +3,8 @@ package io.pharos.protocol.frame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed reading of header fields. A mandatory field that is missing or does not parse is refused by name with
- * {@link ResponseCode#SYSTEM_ERROR}.
+ * Reads typed header fields. A mandatory field that is missing or does not parse is rejected with
+ * {@link ResponseCode#SYSTEM_ERROR} and a remark that names it.
  */
 public final class FieldReader {
     private final String request;
@@ -13,7 +13,7 @@ public final class FieldReader {
     /**
      * Creates a reader.
      *
-     * @param request name for refusals
+     * @param request the request name, for error messages
      * @param ext the fields
      */
     public FieldReader(String request, ExtFields ext) {
@@ -44,11 +44,11 @@ public final class FieldReader {
         return ext.get(name);
     }
 
-    /** An optional text of at most so many characters, for what is kept when its request is not; null when absent. */
-    public @Nullable String optionalText(String name, int most) {
+    /** An optional text with a length limit, for values that outlive their request; null if absent. */
+    public @Nullable String optionalText(String name, int maxChars) {
         String value = ext.get(name);
-        if (value != null && value.length() > most) {
-            throw refused(name, value, "it has " + value.length() + " characters and may have " + most);
+        if (value != null && value.length() > maxChars) {
+            throw refused(name, value, "it has " + value.length() + " characters and may have " + maxChars);
         }
         return value;
     }
@@ -64,19 +64,19 @@ public final class FieldReader {
         return value == null || value.isEmpty() ? null : (Long) parse(name, value, min, max);
     }
 
-    /** An optional whole number of any size a long holds; the default when absent or empty. */
+    /** An optional long; the default if absent or empty. */
     public long numberOr(String name, long absent) {
         Long number = optionalNumber(name, Long.MIN_VALUE, Long.MAX_VALUE);
         return number == null ? absent : number;
     }
 
-    /** An optional whole number of any size an int holds; the default when absent or empty. */
+    /** An optional int; the default if absent or empty. */
     public int intOr(String name, int absent) {
         Long number = optionalNumber(name, Integer.MIN_VALUE, Integer.MAX_VALUE);
         return number == null ? absent : number.intValue();
     }
 
-    /** True for the text {@code true} in any case; false for anything else or nothing, as the original reads it. */
+    /** True for the text {@code true} in any case; false for anything else or nothing, as Apache RocketMQ reads it. */
     public boolean flag(String name) {
         return "true".equalsIgnoreCase(ext.get(name));
     }
@@ -86,7 +86,7 @@ public final class FieldReader {
         return has(name) ? (Boolean) flag(name) : null;
     }
 
-    /** Whether the field is there at all. */
+    /** Whether the field is present. */
     public boolean has(String name) {
         return ext.get(name) != null;
     }

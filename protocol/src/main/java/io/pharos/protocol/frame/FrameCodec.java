@@ -3,7 +3,7 @@ package io.pharos.protocol.frame;
 import java.nio.ByteBuffer;
 
 /**
- * Frames to commands and back. Stateless and thread-safe.
+ * Encodes and decodes frames. Stateless and thread-safe.
  *
  * <pre>
  *  0        4      5              8
@@ -13,19 +13,20 @@ import java.nio.ByteBuffer;
  *  total = 4 + headerLength + bodyLength
  * </pre>
  *
- * <p>{@code type} is 0 for a JSON header and 1 for a binary one; {@code headerLength} is unsigned, 24 bits. Source: the
- * original's {@code RemotingCommand} and {@code NettyDecoder}, and the golden bytes of the tests.
+ * <p>{@code type} is 0 for a JSON header and 1 for a binary one; {@code headerLength} is unsigned, 24 bits. Source:
+ * Apache RocketMQ's {@code RemotingCommand} and {@code NettyDecoder}, and the golden bytes of the tests.
  */
 public final class FrameCodec {
-    /** Largest frame, its length field included, in bytes: the original's default. */
+    /** The maximum frame size in bytes, including the length field. It is Apache RocketMQ's default. */
     public static final int DEFAULT_FRAME_LIMIT = 16 * 1024 * 1024;
 
     /** Bytes of the length field. */
     public static final int LENGTH_FIELD = 4;
 
     /**
-     * Longest header, in bytes. The longest that stock peers write has a message's properties, 32 KiB before they are
-     * escaped. A header is read before anybody asks who sends it, and takes several times its length.
+     * The maximum header size in bytes. Apache RocketMQ's longest headers carry message properties of 32 KiB before
+     * escaping. A header is decoded before the sender is authenticated, and decoding needs several times its size in
+     * memory.
      */
     static final int MAX_HEADER = 1024 * 1024;
 
@@ -39,7 +40,7 @@ public final class FrameCodec {
      *
      * @param frame from the byte after the length field to the frame's end; its position is not moved
      * @return the command; its body is a view of {@code frame}
-     * @throws MalformedFrame for anything that is no frame
+     * @throws MalformedFrame if the bytes are not a valid frame
      */
     public static Command decode(ByteBuffer frame) throws MalformedFrame {
         int start = frame.position();
@@ -62,8 +63,8 @@ public final class FrameCodec {
         if (type == SerializeType.JSON.code()) {
             byte[] header = new byte[headerLength];
             frame.get(headerStart, header);
-            Command usual = UsualHeader.decode(header, body);
-            return usual != null ? usual : JsonHeader.decode(header, body);
+            Command fastPath = JsonHeaderFastPath.decode(header, body);
+            return fastPath != null ? fastPath : JsonHeader.decode(header, body);
         }
         if (type == SerializeType.ROCKETMQ.code()) {
             return BinaryHeader.decode(frame.slice(headerStart, headerLength), body);
@@ -72,19 +73,18 @@ public final class FrameCodec {
     }
 
     /**
-     * Writes what stands in front of a frame's body: length field, type, header length and header. The frame is
-     * complete when the body's bytes follow.
+     * Encodes the part of a frame before the body: length field, type, header length and header.
      *
-     * @param type of the header; a code that the binary form would cut off (over 16 bits) is written as JSON, which
+     * @param type of the header. A code that does not fit the 16 bits of the binary header is written as JSON, which
      *     every peer reads
-     * @throws IllegalArgumentException when the header is longer than 16 MiB - 1. Answers may be longer than what is read
-     *     here: that to a batch names each message.
+     * @throws IllegalArgumentException if the header is longer than 16 MiB - 1. This exceeds the limit for decoding,
+     *     because the response to a batch lists every message id
      */
     public static byte[] encodeHead(Command command, SerializeType type) {
         return encodeHead(command, command.body().remaining(), type);
     }
 
-    /** As the other, for a body of so many bytes that is not the command's own. */
+    /** Like {@link #encodeHead(Command, SerializeType)}, for a separate body of the given size. */
     public static byte[] encodeHead(Command command, int bodyBytes, SerializeType type) {
         boolean fits = command.code() == (short) command.code();
         ByteSink sink = new ByteSink(type == SerializeType.JSON ? 160 : 64);

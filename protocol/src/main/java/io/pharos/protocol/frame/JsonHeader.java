@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON header: an object with {@code code, language, version, opaque, flag, remark, extFields}. Reading is as
- * lenient as the original is: unknown members are ignored, numbers may be texts, field values may be numbers or
- * booleans. Source: the original's {@code RemotingCommand} and its fastjson configuration.
+ * lenient as Apache RocketMQ is: unknown members are ignored, numbers may be texts, field values may be numbers or
+ * booleans. Source: Apache RocketMQ's {@code RemotingCommand} and its fastjson configuration.
  */
 final class JsonHeader {
     private static final JsonFactory FACTORY = JsonFactory.builder()
@@ -55,7 +55,8 @@ final class JsonHeader {
             }
             return fields.toCommand(body);
         } catch (IOException | RuntimeException notJson) {
-            // Whatever the library reports, its table of names full of forged collisions included, means: no header.
+            // Any parser failure means a malformed header, including a symbol table overflow from forged hash
+            // collisions.
             throw new MalformedFrame(
                     "JSON header cannot be read: " + Quoted.bounded(String.valueOf(notJson.getMessage())));
         }
@@ -106,12 +107,12 @@ final class JsonHeader {
         if (plain) {
             sink.putAscii(text);
         } else {
-            sink.put(ESCAPES.quoteAsUTF8(surrogates ? withoutHalves(text) : text));
+            sink.put(ESCAPES.quoteAsUTF8(surrogates ? replaceUnpairedSurrogates(text) : text));
         }
     }
 
-    /** A half of a surrogate pair, which JSON can carry and UTF-8 cannot, becomes a question mark. */
-    private static String withoutHalves(String text) {
+    /** Replaces unpaired surrogates, which JSON can carry but UTF-8 cannot, with question marks. */
+    private static String replaceUnpairedSurrogates(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
@@ -178,7 +179,9 @@ final class JsonHeader {
             return fields.build();
         }
 
-        /** The text of a scalar; null for {@code null} and for what has no text (an object or array is left out). */
+        /**
+         * Returns the text of a scalar. Returns null for {@code null}, and for an object or array, which is skipped.
+         */
         private static @Nullable String text(JsonToken token, JsonParser parser) throws IOException {
             if (token.isStructStart()) {
                 parser.skipChildren();

@@ -1,7 +1,7 @@
 package io.pharos.protocol.frame;
 
 /**
- * The language of a peer: a name in JSON headers, its {@link #code()} in binary ones. Source: the original's
+ * The language of a peer: a name in JSON headers, its {@link #code()} in binary ones. Source: Apache RocketMQ's
  * {@code LanguageCode}.
  */
 public enum Language {
@@ -33,7 +33,7 @@ public enum Language {
         return code;
     }
 
-    /** The language of a wire number; {@link #OTHER} for one that is not known, as the original tolerates it. */
+    /** The language of a wire number; {@link #OTHER} for an unknown one, which Apache RocketMQ also tolerates. */
     public static Language ofCode(int code) {
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : OTHER;
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body in memory that belongs to somebody else, who keeps it as it is until it is let go of. Whoever sends the reply, or
- * drops it, lets go. Not thread-safe; may be handed over.
+ * A zero-copy body. Its owner keeps the memory unchanged until the body is released. The code that sends or drops the
+ * reply must release it. Not thread-safe, but it may be handed to another thread.
  */
 public final class LentBody {
     private final List<ByteBuffer> parts;
@@ -14,10 +14,10 @@ public final class LentBody {
     private @Nullable Runnable owner;
 
     /**
-     * Lends memory.
+     * Wraps borrowed memory.
      *
-     * @param parts one behind the other, each from position to limit
-     * @param owner hears once that it is not read any more
+     * @param parts the buffers in order, each from position to limit
+     * @param owner called once, on release
      */
     public LentBody(List<ByteBuffer> parts, Runnable owner) {
         this.parts = List.copyOf(parts);
@@ -25,17 +25,17 @@ public final class LentBody {
         this.owner = owner;
     }
 
-    /** One behind the other, each from position to limit; not to be read after {@link #release()}. */
+    /** The buffers in order, each from position to limit. They must not be read after {@link #release()}. */
     public List<ByteBuffer> parts() {
         return parts;
     }
 
-    /** Of all parts. */
+    /** The total size of all parts. */
     public int bytes() {
         return bytes;
     }
 
-    /** Lets go of the memory. Safe to call again. */
+    /** Releases the memory. Idempotent. */
     public void release() {
         Runnable lender = owner;
         owner = null;

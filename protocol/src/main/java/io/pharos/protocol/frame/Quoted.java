@@ -1,12 +1,12 @@
 package io.pharos.protocol.frame;
 
-/** Remote text made fit for a log line or a remark: bounded in length, control characters shown as {@code ?}. */
+/** Sanitizes remote text for a log line or a remark: limits its length and shows control characters as {@code ?}. */
 public final class Quoted {
     private static final int MAX_CHARS = 120;
 
     private Quoted() {}
 
-    /** The text, cut to 120 characters, without control characters. */
+    /** The text, truncated to 120 characters, without control characters. */
     public static String bounded(String text) {
         int length = Math.min(text.length(), MAX_CHARS);
         StringBuilder safe = new StringBuilder(length + 3);

@@ -4,13 +4,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler answers; the opaque and the response bit are the dispatcher's.
+ * The result of a handler. The dispatcher adds the opaque and the response bit.
  *
  * @param code see {@link ResponseCode}
- * @param remark text for people; null for none
- * @param ext typed answer fields
- * @param body from position to limit; empty for none. Not changed after the reply was given
- * @param lent takes the body's place; null for none. Whoever gets the reply lets go of it, see {@link #owned()}
+ * @param remark human-readable text; null for none
+ * @param ext the response header fields
+ * @param body from position to limit; empty for none. It must not change after the reply is returned
+ * @param lent a zero-copy body that replaces {@code body}; null for none. The receiver of the reply must release it;
+ *     see {@link #owned()}
  */
 public record Reply(
         int code,
@@ -18,7 +19,7 @@ public record Reply(
         ExtFields ext,
         ByteBuffer body,
         @Nullable LentBody lent) {
-    /** With a body of its own. */
+    /** Creates a reply that owns its body. */
     public Reply(int code, @Nullable String remark, ExtFields ext, ByteBuffer body) {
         this(code, remark, ext, body, null);
     }
@@ -41,12 +42,12 @@ public record Reply(
         return new Reply(ResponseCode.SUCCESS, null, ext, ByteBuffer.wrap(body));
     }
 
-    /** Success with fields and a body that is lent. */
+    /** Success with fields and a zero-copy body. */
     public static Reply ok(ExtFields ext, LentBody body) {
         return new Reply(ResponseCode.SUCCESS, null, ext, Command.NO_BODY, body);
     }
 
-    /** The same for whoever wants to keep it: a lent body is copied and let go of. */
+    /** Returns a reply that the caller can keep. A zero-copy body is copied and released. */
     public Reply owned() {
         LentBody borrowed = lent;
         if (borrowed == null) {
@@ -58,7 +59,7 @@ public record Reply(
         return new Reply(code, remark, ext, own.flip());
     }
 
-    /** A refusal. */
+    /** An error response. */
     public static Reply failed(int code, String remark) {
         return new Reply(code, remark, ExtFields.EMPTY, Command.NO_BODY);
     }

@@ -8,12 +8,12 @@ public interface Request {
     /** Its code, name and decoder. */
     RequestSpec<?> spec();
 
-    /** The header fields as sent; none where a request has none. */
+    /** The header fields to send; empty by default. */
     default ExtFields toExt() {
         return ExtFields.EMPTY;
     }
 
-    /** The body as sent; empty for none. */
+    /** The body to send; empty by default. */
     default ByteBuffer body() {
         return Command.NO_BODY;
     }

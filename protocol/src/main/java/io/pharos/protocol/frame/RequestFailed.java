@@ -1,8 +1,8 @@
 package io.pharos.protocol.frame;
 
 /**
- * An expected refusal: thrown by decoders and handlers, turned into an answer by the dispatcher. Carries no stack
- * trace, because the message says what was refused, why, and what to do.
+ * An expected rejection. Decoders and handlers throw it, and the dispatcher turns it into a response. It has no stack
+ * trace, because the message says what was rejected, why, and what to do.
  */
 public final class RequestFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -10,9 +10,9 @@ public final class RequestFailed extends RuntimeException {
     private final int code;
 
     /**
-     * Creates the refusal.
+     * Creates the exception.
      *
-     * @param code of the answer, see {@link ResponseCode}
+     * @param code the response code; see {@link ResponseCode}
      * @param remark names the input and the remedy
      */
     public RequestFailed(int code, String remark) {
@@ -20,12 +20,12 @@ public final class RequestFailed extends RuntimeException {
         this.code = code;
     }
 
-    /** Code of the answer. */
+    /** The response code. */
     public int code() {
         return code;
     }
 
-    /** Text of the answer. */
+    /** The response remark. */
     public String remark() {
         return String.valueOf(getMessage());
     }

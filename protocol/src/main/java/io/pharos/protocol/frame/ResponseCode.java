@@ -1,6 +1,6 @@
 package io.pharos.protocol.frame;
 
-/** Codes of answers. Source: the original's {@code RemotingSysResponseCode} and {@code ResponseCode}. */
+/** Response codes. Source: Apache RocketMQ's {@code RemotingSysResponseCode} and {@code ResponseCode}. */
 public final class ResponseCode {
     public static final int SUCCESS = 0;
     public static final int SYSTEM_ERROR = 1;

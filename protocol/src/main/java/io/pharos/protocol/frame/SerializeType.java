@@ -1,6 +1,6 @@
 package io.pharos.protocol.frame;
 
-/** The form of a header on the wire. Source: the original's {@code SerializeType}. */
+/** The form of a header on the wire. Source: Apache RocketMQ's {@code SerializeType}. */
 public enum SerializeType {
     JSON(0),
     ROCKETMQ(1);

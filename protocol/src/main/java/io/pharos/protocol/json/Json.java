@@ -18,8 +18,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON dialect of bodies: written by Jackson, read leniently (bare integer keys, numbers as texts, unknown members
- * skipped). Whatever is wrong with a body becomes a {@link RequestFailed} that names it.
+ * Reads and writes JSON bodies with Jackson. Reading is lenient: it accepts unquoted integer keys and numbers as
+ * strings, and skips unknown fields. Any error in a body becomes a {@link RequestFailed} that describes it.
  */
 public final class Json {
     private static final int MAX_TEXT = 16 * 1024 * 1024;
@@ -29,7 +29,7 @@ public final class Json {
             .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
             .enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            // Topic names are field names: thousands of them are no attack.
+            // Topic names are field names, so thousands of distinct names are not an attack.
             .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(64)
@@ -55,13 +55,13 @@ public final class Json {
         T from(JsonParser json) throws IOException;
     }
 
-    /** Takes one member of an object, its value being the current token. */
+    /** Reads one field of an object. Its value is the current token. */
     @FunctionalInterface
     public interface Member {
         void read(String name, JsonParser json) throws IOException;
     }
 
-    /** Takes one element of a list, which is the current token. */
+    /** Reads one element of a list, which is the current token. */
     @FunctionalInterface
     public interface Element {
         void read(JsonParser json) throws IOException;
@@ -78,7 +78,7 @@ public final class Json {
         return bytes.toByteArray();
     }
 
-    /** Writes values to a text, with nothing between them: for what is not quite JSON, as maps with objects for keys. */
+    /** Writes values to a string without separators. Used for non-standard JSON, such as maps with object keys. */
     public static String fragments(Writing writing) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FRAGMENTS.createGenerator(text)) {
@@ -90,21 +90,21 @@ public final class Json {
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @param what names the body in refusals
+     * @param what names the body in error messages
      */
     public static <T> T read(String what, byte[] bytes, int offset, int length, Reading<T> reading) {
         return parse(what, bytes, offset, length, json -> {
             T value = reading.from(json);
             if (json.nextToken() != null) {
-                throw refused(what, "more follows behind its end");
+                throw refused(what, "unexpected content after its end");
             }
             return value;
         });
     }
 
-    /** Reads what a text begins with; what follows is not looked at. */
+    /** Reads the first value in the bytes, and ignores the rest. */
     public static <T> T readStart(String what, byte[] bytes, Reading<T> reading) {
         return parse(what, bytes, 0, bytes.length, reading);
     }
@@ -123,7 +123,7 @@ public final class Json {
     /**
      * Reads a body from position to limit.
      *
-     * @param what names the body in refusals
+     * @param what names the body in error messages
      */
     public static <T> T read(String what, ByteBuffer body, Reading<T> reading) {
         byte[] bytes = bytes(body);
@@ -136,7 +136,7 @@ public final class Json {
         return bytes;
     }
 
-    /** The current value as it is, without blanks between its parts: for members that are kept and not understood. */
+    /** Returns the current value as compact JSON. Used to preserve unknown fields. */
     public static String raw(JsonParser json) throws IOException {
         StringWriter text = new StringWriter();
         try (JsonGenerator copy = FRAGMENTS.createGenerator(text)) {
@@ -145,12 +145,12 @@ public final class Json {
         return text.toString();
     }
 
-    /** The refusal of a body. */
+    /** Creates the exception that rejects a body. */
     public static RequestFailed refused(String what, String why) {
         return new RequestFailed(ResponseCode.SYSTEM_ERROR, what + " refused: " + why);
     }
 
-    /** Gives each member of the current object; null counts as an object without members. */
+    /** Passes each field of the current object to the reader. Null counts as an empty object. */
     public static void object(String what, JsonParser json, Member member) throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_NULL) {
@@ -168,7 +168,7 @@ public final class Json {
         }
     }
 
-    /** A whole number that an int holds, as a number or a text; 0 for null. */
+    /** Reads an int from a number or a string; 0 for null. */
     public static int integer(String what, JsonParser json) throws IOException {
         long value = number(what, json);
         if (value != (int) value) {
@@ -177,7 +177,7 @@ public final class Json {
         return (int) value;
     }
 
-    /** A whole number, as a number or a text; 0 for null. */
+    /** Reads a long from a number or a string; 0 for null. */
     public static long number(String what, JsonParser json) throws IOException {
         return switch (json.currentToken()) {
             case VALUE_NUMBER_INT -> json.getLongValue();
@@ -187,7 +187,7 @@ public final class Json {
         };
     }
 
-    /** A text that is a whole number. */
+    /** Parses a long. */
     public static long parse(String what, String text) {
         try {
             return Long.parseLong(text.trim());
@@ -196,7 +196,7 @@ public final class Json {
         }
     }
 
-    /** A number with a fraction or without, as a number or a text; 0 for null. */
+    /** Reads a double from a number or a string; 0 for null. */
     public static double decimal(String what, JsonParser json) throws IOException {
         String text = text(json);
         if (text == null) {
@@ -209,7 +209,7 @@ public final class Json {
         }
     }
 
-    /** Gives each element of the current list; null counts as a list without elements. */
+    /** Passes each element of the current list to the reader. Null counts as an empty list. */
     public static void list(String what, JsonParser json, Element element) throws IOException {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return;
@@ -225,12 +225,12 @@ public final class Json {
         }
     }
 
-    /** Whether a scalar says true; anything else, skipped, does not. */
+    /** Whether the current value is a scalar with the text {@code true}. An object or array is skipped. */
     public static boolean flag(JsonParser json) throws IOException {
         return "true".equalsIgnoreCase(text(json));
     }
 
-    /** The text of a scalar; null for null and for what has no text, which is skipped. */
+    /** Returns the text of a scalar. Returns null for null, and for an object or array, which is skipped. */
     public static @Nullable String text(JsonParser json) throws IOException {
         if (json.currentToken().isStructStart()) {
             json.skipChildren();

@@ -1,6 +1,4 @@
-/**
- * The JSON of bodies and of the tables on the disk, written and read in one way.
- */
+/** The JSON handling that bodies and persisted tables share. */
 @NullMarked
 package io.pharos.protocol.json;
 

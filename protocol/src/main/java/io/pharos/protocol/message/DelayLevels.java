@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How long the messages of each delay level wait. Levels count from 1. Immutable. Source: the original's {@code
- * ScheduleMessageService}.
+ * How long the messages of each delay level wait. Levels count from 1. Immutable. Source: Apache RocketMQ's
+ * {@code ScheduleMessageService}.
  */
 public final class DelayLevels {
     /** The topic in which delayed messages wait, one queue for each level, the first for level 1. */
@@ -15,10 +15,10 @@ public final class DelayLevels {
 
     private static final Map<Character, Long> UNITS =
             Map.of('s', 1_000L, 'm', 60_000L, 'h', 3_600_000L, 'd', 86_400_000L);
-    private static final int MOST_DIGITS = 9;
+    private static final int MAX_DIGITS = 9;
     private static final long SECOND = 1_000;
 
-    /** The original's. */
+    /** Apache RocketMQ's default levels. */
     public static final DelayLevels DEFAULT = parse("1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h");
 
     private final long[] millis;
@@ -28,9 +28,9 @@ public final class DelayLevels {
     }
 
     /**
-     * Reads levels separated by blanks, each a number and one of the units s, m, h and d.
+     * Reads levels separated by spaces, each a number and one of the units s, m, h and d.
      *
-     * @throws IllegalArgumentException naming the level that is none
+     * @throws IllegalArgumentException naming the invalid level
      */
     public static DelayLevels parse(String text) {
         return new DelayLevels(Arrays.stream(text.trim().split("\\s+"))
@@ -42,36 +42,37 @@ public final class DelayLevels {
         String digits = text.isEmpty() ? "" : text.substring(0, text.length() - 1);
         Long unit =
                 text.isEmpty() ? null : UNITS.get(text.toLowerCase(Locale.ROOT).charAt(text.length() - 1));
-        if (unit == null || !digits.matches("[0-9]{1," + MOST_DIGITS + "}")) {
+        if (unit == null || !digits.matches("[0-9]{1," + MAX_DIGITS + "}")) {
             throw new IllegalArgumentException(
-                    "[" + text + "] is no delay; it must be a number with s, m, h or d behind it, as 10s");
+                    "[" + text + "] is no delay; it must be a number followed by s, m, h or d, such as 10s");
         }
         return Long.parseLong(digits) * unit;
     }
 
-    /** How many there are. */
+    /** The number of levels. */
     public int count() {
         return millis.length;
     }
 
-    /** The level that a message asks for; 0 for none. What is above the highest counts as that. */
+    /** The delay level of a message; 0 for none. A level above the highest counts as the highest. */
     public int of(String properties) {
         String text = MessageProperties.get(properties, MessageProperties.DELAY);
-        if (text == null || !text.matches("[0-9]{1," + MOST_DIGITS + "}")) {
+        if (text == null || !text.matches("[0-9]{1," + MAX_DIGITS + "}")) {
             return 0;
         }
         return Math.min(Integer.parseInt(text), millis.length);
     }
 
-    /** How long a level waits; 1 to {@link #count}. */
+    /** The delay of a level, which is from 1 to {@link #count}. */
     public Duration delay(int level) {
         return Duration.ofMillis(millis[level - 1]);
     }
 
     /**
-     * How long a message waits in its queue; a second for one that waits and does not say how long, as in the original.
+     * The delay of a stored message. As in Apache RocketMQ, a message in the delay topic that has no level waits one
+     * second.
      *
-     * @return milliseconds; negative for a message that does not wait
+     * @return milliseconds; negative for a message that is not in the delay topic
      */
     public long waitingMillis(String topic, String properties) {
         if (!topic.equals(TOPIC)) {

@@ -29,7 +29,7 @@ public final class Host {
     }
 
     /**
-     * An address of this machine or another.
+     * Creates a host from an address and a port.
      *
      * @param port 0 to 65535
      */
@@ -38,10 +38,10 @@ public final class Host {
     }
 
     /**
-     * Reads {@code ip:port} as {@link io.pharos.protocol.frame} peers are named; an IPv6 address may stand in brackets.
-     * Names are not looked up.
+     * Parses {@code ip:port}, the form of peer addresses. An IPv6 address may be in brackets. Host names are not
+     * resolved.
      *
-     * @throws IllegalArgumentException naming the text when it is no numeric address with a port
+     * @throws IllegalArgumentException naming the text if it is not a numeric address with a port
      */
     public static Host parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -74,7 +74,7 @@ public final class Host {
         return bytes.length == V6_BYTES;
     }
 
-    /** 8 or 20. */
+    /** The encoded size: 8 or 20 bytes. */
     public int length() {
         return bytes.length;
     }
@@ -133,7 +133,7 @@ public final class Host {
         return joined;
     }
 
-    /** Four decimal numbers; null for anything else. By hand, because every message that is sent has one. */
+    /** Parses a dotted IPv4 address, or returns null. Written by hand for speed, because it runs for every send. */
     private static byte @Nullable [] parseV4(String text, int end) {
         byte[] address = new byte[V4_PARTS];
         int part = 0;
@@ -162,7 +162,7 @@ public final class Host {
     private static byte[] parseV6(String text, int end) {
         boolean bracketed = text.charAt(0) == '[' && text.charAt(end - 1) == ']';
         String address = bracketed ? text.substring(1, end - 1) : text.substring(0, end);
-        // Only what has a colon is numeric for sure: anything else would be looked up as a name.
+        // Require a colon, because any other text would be resolved as a host name.
         if (address.indexOf(':') < 0) {
             throw new IllegalArgumentException("[" + text + "] is no numeric address");
         }

@@ -3,16 +3,16 @@ package io.pharos.protocol.message;
 import java.nio.ByteBuffer;
 
 /**
- * A message to be stored. Immutable but for the body, which is read from position to limit and must not change until it
- * was stored.
+ * A message to be stored. Immutable except for the body, which is read from position to limit and must not change until
+ * the message is stored.
  *
  * @param topic not empty
  * @param queueId 0 or more
- * @param flag the user's, opaque
- * @param sysFlag bits of {@link SysFlag}; those of the hosts are set when it is stored
- * @param bornMillis when the producer made it, by its clock
+ * @param flag the application's flag; opaque
+ * @param sysFlag bits of {@link SysFlag}; the host bits are set when it is stored
+ * @param bornMillis when the producer created it, by the producer's clock
  * @param bornHost the producer
- * @param reconsumeTimes how often it was tried
+ * @param reconsumeTimes the number of earlier consume attempts
  * @param preparedOffset physical offset of the half message of a committed one, else 0
  * @param properties see {@link MessageProperties}
  * @param body as stored, compressed where the flag says so
@@ -28,7 +28,7 @@ public record Message(
         long preparedOffset,
         String properties,
         ByteBuffer body) {
-    /** The same for another queue of its topic. */
+    /** Returns a copy for another queue of the same topic. */
     public Message inQueue(int other) {
         return new Message(
                 topic, other, flag, sysFlag, bornMillis, bornHost, reconsumeTimes, preparedOffset, properties, body);

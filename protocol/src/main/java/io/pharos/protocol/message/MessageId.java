@@ -5,8 +5,8 @@ import java.util.HexFormat;
 
 /**
  * The id that a broker gives a message: where it is stored. Upper-case hexadecimal of the broker's address (4 or 16
- * bytes), its port (4) and the physical offset (8); 32 or 56 characters. Source: the original's {@code
- * MessageDecoder.createMessageId}.
+ * bytes), its port (4) and the physical offset (8); 32 or 56 characters. Source: Apache RocketMQ's
+ * {@code MessageDecoder.createMessageId}.
  *
  * @param host of the broker
  * @param physicalOffset in its commit log, 0 or more
@@ -15,12 +15,12 @@ public record MessageId(Host host, long physicalOffset) {
     private static final char[] DIGITS = "0123456789ABCDEF".toCharArray();
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-    /** The text. */
+    /** The id as a string. */
     public String text() {
         return text(host, physicalOffset);
     }
 
-    /** The text, without an object for it. */
+    /** Formats an id without allocating a {@code MessageId}. */
     public static String text(Host host, long physicalOffset) {
         byte[] bytes = host.toBytes();
         char[] text = new char[(bytes.length + Long.BYTES) * 2];
@@ -36,9 +36,9 @@ public record MessageId(Host host, long physicalOffset) {
     }
 
     /**
-     * Reads a text.
+     * Parses an id.
      *
-     * @throws IllegalArgumentException naming the text when it is no such id
+     * @throws IllegalArgumentException naming the text if it is not a valid id
      */
     public static MessageId parse(String text) {
         int bytes = text.length() / 2 - Long.BYTES;

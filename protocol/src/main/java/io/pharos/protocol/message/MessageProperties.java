@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a message as one text: {@code name 0x01 value 0x02}, repeated. Nothing is escaped; a pair without a
- * name or a value counts for nothing. Source: the original's {@code MessageDecoder}.
+ * name or a value is ignored. Source: Apache RocketMQ's {@code MessageDecoder}.
  */
 public final class MessageProperties {
-    /** Most bytes that the properties of a record may have. */
+    /** The maximum size of a record's properties, in bytes. */
     public static final int MAX_BYTES = Short.MAX_VALUE;
 
     public static final String KEYS = "KEYS";
@@ -38,18 +38,21 @@ public final class MessageProperties {
     /** The due time that a broker has given a timed message, in milliseconds since 1970. */
     public static final String TIMER_DUE = "TIMER_OUT_MS";
 
-    /** Each asks for a delay that is none of the levels. */
+    /** The properties that request a timed delivery instead of a delay level. */
     public static final List<String> TIMERS = List.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS");
 
     /** Between a name and its value. */
     public static final char BETWEEN = 1;
 
-    /** Behind a value. */
+    /** Follows each value. */
     public static final char END = 2;
 
     private MessageProperties() {}
 
-    /** The value of a property; null when it is absent or empty. The last of equal names counts, as in a map. */
+    /**
+     * The value of a property; null when it is absent or empty. If a name is repeated, the last value wins, as in a
+     * map.
+     */
     public static @Nullable String get(String properties, String name) {
         // Most lookups are for a name that is absent, which one search settles.
         if (!properties.contains(name)) {
@@ -71,7 +74,7 @@ public final class MessageProperties {
         return found;
     }
 
-    /** All pairs, in the order of the text; the caller's to change. */
+    /** Returns all pairs in their order, as a new mutable map. */
     public static Map<String, String> parse(String properties) {
         Map<String, String> pairs = new LinkedHashMap<>();
         int at = 0;
@@ -89,7 +92,7 @@ public final class MessageProperties {
         return pairs;
     }
 
-    /** The text of pairs; those without a value are left out. */
+    /** Encodes pairs. */
     public static String format(Map<String, String> pairs) {
         StringBuilder text = new StringBuilder(64);
         pairs.forEach((name, value) -> append(text, name, value));
@@ -101,9 +104,9 @@ public final class MessageProperties {
         text.append(name).append(BETWEEN).append(value).append(END);
     }
 
-    /** Ends a text properly, so that pairs can be added: some clients leave the last 0x02 out. */
-    public static StringBuilder open(String properties, int room) {
-        StringBuilder text = new StringBuilder(properties.length() + 1 + room).append(properties);
+    /** Returns a builder to which pairs can be appended. It adds the final 0x02, which some clients omit. */
+    public static StringBuilder open(String properties, int extraCapacity) {
+        StringBuilder text = new StringBuilder(properties.length() + 1 + extraCapacity).append(properties);
         if (!properties.isEmpty() && properties.charAt(properties.length() - 1) != END) {
             text.append(END);
         }

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message record seen in place: a view of the buffer that holds it, which must not change meanwhile. Made only of bytes
- * whose lengths agree with each other, so no reading of it can fail.
+ * A zero-copy view of a message record. The buffer must not change while the view is in use. A view is created only if
+ * the record's lengths are consistent, so its accessors cannot fail.
  */
 public final class MessageRecord {
     private final ByteBuffer buffer;
@@ -33,12 +33,12 @@ public final class MessageRecord {
     }
 
     /**
-     * Sees a record.
+     * Creates a view of a record.
      *
      * @param buffer big-endian; its position does not matter
      * @param start index of the record's first byte
-     * @param end index behind the last byte that may belong to it
-     * @return null when there is no record whose lengths agree; the body is not checked, see {@link #bodyIsIntact}
+     * @param end the index after the last byte that may belong to it
+     * @return null if there is no record with consistent lengths. The body is not checked; see {@link #bodyIsIntact}
      */
     public static @Nullable MessageRecord at(ByteBuffer buffer, int start, int end) {
         if (end - start < RecordFormat.SMALLEST) {
@@ -150,19 +150,24 @@ public final class MessageRecord {
         return propertiesLength;
     }
 
-    /** Puts the topic's UTF-8 bytes into an array with room for {@link Short#MAX_VALUE}; gives how many. */
+    /**
+     * Copies the topic's UTF-8 bytes into an array of at least {@link Short#MAX_VALUE} bytes, and returns their count.
+     */
     public int copyTopic(byte[] target) {
         buffer.get(topicAt, target, 0, topicLength);
         return topicLength;
     }
 
-    /** Puts the properties' UTF-8 bytes into an array with room for {@link Short#MAX_VALUE}; gives how many. */
+    /**
+     * Copies the properties' UTF-8 bytes into an array of at least {@link Short#MAX_VALUE} bytes, and returns their
+     * count.
+     */
     public int copyProperties(byte[] target) {
         buffer.get(propertiesAt, target, 0, propertiesLength);
         return propertiesLength;
     }
 
-    /** A view. */
+    /** A view of the body. */
     public ByteBuffer body() {
         return buffer.slice(bodyAt, bodyLength);
     }
@@ -172,7 +177,7 @@ public final class MessageRecord {
         return buffer.slice(start, size);
     }
 
-    /** The same record in memory of its own. */
+    /** Returns a copy that owns its memory. */
     public MessageRecord copy() {
         byte[] bytes = new byte[size];
         buffer.get(start, bytes);
@@ -181,7 +186,7 @@ public final class MessageRecord {
         });
     }
 
-    /** Whether the body has the checksum that the record says. */
+    /** Whether the body matches the stored checksum. */
     public boolean bodyIsIntact() {
         return BodyCrc.of(body()) == buffer.getInt(start + RecordFormat.CRC_AT);
     }

@@ -1,7 +1,7 @@
 package io.pharos.protocol.message;
 
 /**
- * The layout of a message in the commit log and in answers to pulls. All numbers are big-endian.
+ * The layout of a message in the commit log and in pull responses. All numbers are big-endian.
  *
  * <pre>
  * totalSize 4 | magic 4 | bodyCrc 4 | queueId 4 | flag 4 | queueOffset 8 | physicalOffset 8 | sysFlag 4 | bornTime 8
@@ -9,7 +9,7 @@ package io.pharos.protocol.message;
  * | topicLength 1 (v1) or 2 (v2), topic | propertiesLength 2, properties
  * </pre>
  *
- * <p>Source: the original's {@code CommitLog} and {@code MessageDecoder}.
+ * <p>Source: Apache RocketMQ's {@code CommitLog} and {@code MessageDecoder}.
  */
 public final class RecordFormat {
     /** Topic length in one byte. */
@@ -37,7 +37,7 @@ public final class RecordFormat {
     public static final int BORN_TIME_AT = 40;
     public static final int BORN_HOST_AT = 48;
 
-    /** Smallest record: IPv4 hosts, no body, a topic and properties of no byte. */
+    /** Smallest record: IPv4 hosts, and an empty body, topic and properties. */
     public static final int SMALLEST = 91;
 
     private static final int WITHOUT_HOSTS = 75;

@@ -1,6 +1,6 @@
 package io.pharos.protocol.message;
 
-/** Bits of a record's system flag. Source: the original's {@code MessageSysFlag}. */
+/** Bits of a record's system flag. Source: Apache RocketMQ's {@code MessageSysFlag}. */
 public final class SysFlag {
     public static final int COMPRESSED = 0x1;
     public static final int MULTI_TAGS = 0x2;
@@ -18,7 +18,7 @@ public final class SysFlag {
 
     private SysFlag() {}
 
-    /** Whether a record has a place in its consume queue: half messages and rollbacks have none. */
+    /** Whether a record has an entry in its consume queue: half messages and rollbacks have none. */
     public static boolean isQueued(int sysFlag) {
         int transaction = sysFlag & TRANSACTION;
         return transaction == 0 || transaction == COMMIT;

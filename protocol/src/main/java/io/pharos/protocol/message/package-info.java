@@ -1,4 +1,4 @@
-/** A message as it is stored and as it goes to consumers, and what its parts mean. */
+/** The format in which messages are stored and delivered to consumers. */
 @NullMarked
 package io.pharos.protocol.message;
 

@@ -9,12 +9,11 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * ADD_WRITE_PERM_OF_BROKER (327): gives all topics of a broker the write permission.
  *
- * <p>Answers: 0 with an {@link Answer}. Source: the original's {@code AddWritePermOfBrokerRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}. Source: Apache RocketMQ's {@code AddWritePermOfBrokerRequestHeader}.
  *
  * @param brokerName not blank
  */
 public record AddWritePermission(String brokerName) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<AddWritePermission> SPEC =
             new RequestSpec<>(327, "ADD_WRITE_PERM_OF_BROKER", AddWritePermission::decode);
 
@@ -34,18 +33,18 @@ public record AddWritePermission(String brokerName) implements Request {
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param addTopicCount number of topics of the broker
      */
     public record Answer(int addTopicCount) {
-        /** Reads them from an answer; throws when the count is missing or no number from 0 on. */
+        /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer((int) new FieldReader("ADD_WRITE_PERM_OF_BROKER answer", ext)
+            return new Answer((int) new FieldReader("ADD_WRITE_PERM_OF_BROKER response", ext)
                     .number("addTopicCount", 0, Integer.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("addTopicCount", Integer.toString(addTopicCount));
         }

@@ -7,18 +7,16 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * BROKER_HEARTBEAT (904): a broker is alive. Further fields of the original concern controllers only and are not
- * read.
+ * BROKER_HEARTBEAT (904): a broker is alive. Apache RocketMQ's other fields are only for controllers and are ignored.
  *
- * <p>Answers: 0, also for an unknown broker; mostly sent one-way. Source: the original's {@code
- * BrokerHeartbeatRequestHeader}.
+ * <p>Responses: 0, also for an unknown broker; mostly sent one-way. Source: Apache RocketMQ's
+ * {@code BrokerHeartbeatRequestHeader}.
  *
  * @param clusterName not blank
  * @param brokerAddr {@code host:port} that clients reach it by
  * @param brokerName not blank
  */
 public record BrokerHeartbeat(String clusterName, String brokerAddr, String brokerName) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<BrokerHeartbeat> SPEC =
             new RequestSpec<>(904, "BROKER_HEARTBEAT", BrokerHeartbeat::decode);
 

@@ -9,13 +9,12 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * DELETE_KV_CONFIG (102): removes a value of the key-value configuration.
  *
- * <p>Answers: 0, also when there was none. Source: the original's {@code DeleteKVConfigRequestHeader}.
+ * <p>Responses: 0, also when there was none. Source: Apache RocketMQ's {@code DeleteKVConfigRequestHeader}.
  *
  * @param namespace groups the keys, not blank
  * @param key not blank
  */
 public record DeleteKvConfig(String namespace, String key) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<DeleteKvConfig> SPEC =
             new RequestSpec<>(102, "DELETE_KV_CONFIG", DeleteKvConfig::decode);
 

@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * DELETE_TOPIC_IN_NAMESRV (216): removes a topic's route.
  *
- * <p>Answers: 0, also for an unknown topic. Source: the original's {@code DeleteTopicFromNamesrvRequestHeader}.
+ * <p>Responses: 0, also for an unknown topic. Source: Apache RocketMQ's {@code DeleteTopicFromNamesrvRequestHeader}.
  *
  * @param topic not blank
  * @param clusterName to remove it from this cluster only; null or empty for all
  */
 public record DeleteTopic(String topic, @Nullable String clusterName) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<DeleteTopic> SPEC =
             new RequestSpec<>(216, "DELETE_TOPIC_IN_NAMESRV", DeleteTopic::decode);
 

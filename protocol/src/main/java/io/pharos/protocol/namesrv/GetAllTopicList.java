@@ -5,13 +5,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_ALL_TOPIC_LIST_FROM_NAMESERVER (206): asks for the names of all topics.
+ * GET_ALL_TOPIC_LIST_FROM_NAMESERVER (206): returns the names of all topics.
  *
- * <p>Answers: 0 with a topic list as the body, or 1 when that is turned off. Source: the original's {@code
- * DefaultRequestProcessor}.
+ * <p>Responses: 0 with a topic list as the body, or 1 when that is disabled. Source: Apache RocketMQ's
+ * {@code DefaultRequestProcessor}.
  */
 public record GetAllTopicList() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetAllTopicList> SPEC =
             new RequestSpec<>(206, "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", GetAllTopicList::decode);
 

@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_BROKER_MEMBER_GROUP (901): asks for the members of a broker group.
+ * GET_BROKER_MEMBER_GROUP (901): returns the members of a broker group.
  *
- * <p>Answers: 0 with the group as the body. Source: the original's {@code GetBrokerMemberGroupRequestHeader}.
+ * <p>Responses: 0 with the group as the body. Source: Apache RocketMQ's {@code GetBrokerMemberGroupRequestHeader}.
  *
  * @param clusterName not blank
  * @param brokerName not blank
  */
 public record GetBrokerMemberGroup(String clusterName, String brokerName) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetBrokerMemberGroup> SPEC =
             new RequestSpec<>(901, "GET_BROKER_MEMBER_GROUP", GetBrokerMemberGroup::decode);
 

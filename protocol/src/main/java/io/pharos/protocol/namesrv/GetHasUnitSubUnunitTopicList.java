@@ -5,13 +5,12 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST (313): asks for the topics outside units that have a unit subscription.
+ * GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST (313): returns the topics outside units that have a unit subscription.
  *
- * <p>Answers: 0 with a topic list as the body, or 1 when that is turned off. Source: the original's {@code
- * DefaultRequestProcessor}.
+ * <p>Responses: 0 with a topic list as the body, or 1 when that is disabled. Source: Apache RocketMQ's
+ * {@code DefaultRequestProcessor}.
  */
 public record GetHasUnitSubUnunitTopicList() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetHasUnitSubUnunitTopicList> SPEC =
             new RequestSpec<>(313, "GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST", GetHasUnitSubUnunitTopicList::decode);
 

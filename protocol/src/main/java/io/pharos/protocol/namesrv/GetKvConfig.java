@@ -9,14 +9,13 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * GET_KV_CONFIG (101): reads a value of the key-value configuration.
  *
- * <p>Answers: 0 with an {@link Answer}, or 22 when there is none. Source: the original's {@code
- * GetKVConfigRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}, or 22 when there is none. Source: Apache RocketMQ's
+ * {@code GetKVConfigRequestHeader}.
  *
  * @param namespace groups the keys, not blank
  * @param key not blank
  */
 public record GetKvConfig(String namespace, String key) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetKvConfig> SPEC = new RequestSpec<>(101, "GET_KV_CONFIG", GetKvConfig::decode);
 
     private static GetKvConfig decode(Command command) {
@@ -35,17 +34,17 @@ public record GetKvConfig(String namespace, String key) implements Request {
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param value may be empty
      */
     public record Answer(String value) {
-        /** Reads them from an answer; throws when the value is missing. */
+        /** Decodes the response header. Throws if the value is missing. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("GET_KV_CONFIG answer", ext).presentText("value"));
+            return new Answer(new FieldReader("GET_KV_CONFIG response", ext).presentText("value"));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("value", value);
         }

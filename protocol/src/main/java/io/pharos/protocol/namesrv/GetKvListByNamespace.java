@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_KVLIST_BY_NAMESPACE (219): asks for all pairs of a namespace.
+ * GET_KVLIST_BY_NAMESPACE (219): returns all pairs of a namespace.
  *
- * <p>Answers: 0 with a table as the body, or 22 when the namespace is not known. Source: the original's {@code
- * GetKVListByNamespaceRequestHeader}.
+ * <p>Responses: 0 with a table as the body, or 22 when the namespace is not known. Source: Apache RocketMQ's
+ * {@code GetKVListByNamespaceRequestHeader}.
  *
  * @param namespace not blank
  */
 public record GetKvListByNamespace(String namespace) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetKvListByNamespace> SPEC =
             new RequestSpec<>(219, "GET_KVLIST_BY_NAMESPACE", GetKvListByNamespace::decode);
 

@@ -5,12 +5,11 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_NAMESRV_CONFIG (319): asks for the effective configuration.
+ * GET_NAMESRV_CONFIG (319): returns the effective configuration.
  *
- * <p>Answers: 0 with lines {@code key=value} as the body. Source: the original's {@code DefaultRequestProcessor}.
+ * <p>Responses: 0 with lines {@code key=value} as the body. Source: Apache RocketMQ's {@code DefaultRequestProcessor}.
  */
 public record GetNamesrvConfig() implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetNamesrvConfig> SPEC =
             new RequestSpec<>(319, "GET_NAMESRV_CONFIG", GetNamesrvConfig::decode);
 

@@ -8,18 +8,18 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GET_ROUTEINFO_BY_TOPIC (105): asks which brokers hold a topic.
+ * GET_ROUTEINFO_BY_TOPIC (105): returns the route of a topic.
  *
- * <p>Answers: 0 with a route as the body, 17 when the topic has none, or 1. Answers 0 and 17 of this name server carry an
- * {@link Answer}; a request that names the current revision is answered {@link
- * io.pharos.protocol.extension.ExtensionCodes#ROUTE_UNCHANGED}. Source: the original's {@code
- * GetRouteInfoRequestHeader} and, for zones, {@code ZoneRouteRPCHook}; the revision is an extension.
+ * <p>Responses: 0 with a route as the body, 17 if the topic has none, or 1. Pharos adds an {@link Answer} to 0 and 17.
+ * A request that names the current revision gets {@link io.pharos.protocol.extension.ExtensionCodes#ROUTE_UNCHANGED}.
+ * Source: Apache RocketMQ's {@code GetRouteInfoRequestHeader} and, for zones, {@code ZoneRouteRPCHook}; the revision is
+ * an extension.
  *
  * @param topic not blank
  * @param acceptStandardJsonOnly whether number keys in the body must be quoted
- * @param zoneMode whether only the brokers of {@code zoneName} are wanted
- * @param zoneName null when not said
- * @param revision of the answer to the same question that the asker has; null for none
+ * @param zoneMode whether to return only the brokers of {@code zoneName}
+ * @param zoneName null if absent
+ * @param revision of the client's cached response to the same query; null for none
  */
 public record GetRouteInfo(
         String topic,
@@ -28,13 +28,12 @@ public record GetRouteInfo(
         @Nullable String zoneName,
         @Nullable String revision)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetRouteInfo> SPEC =
             new RequestSpec<>(105, "GET_ROUTEINFO_BY_TOPIC", GetRouteInfo::decode);
 
     private static final String REVISION = "revision";
 
-    /** Without a revision. */
+    /** Creates a request without a revision. */
     public GetRouteInfo(String topic, boolean acceptStandardJsonOnly, boolean zoneMode, @Nullable String zoneName) {
         this(topic, acceptStandardJsonOnly, zoneMode, zoneName, null);
     }
@@ -66,17 +65,17 @@ public record GetRouteInfo(
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
-     * @param revision of the answer; null from a stock name server
+     * @param revision of the route; null from an Apache RocketMQ name server
      */
     public record Answer(@Nullable String revision) {
-        /** Reads them from an answer. */
+        /** Decodes the response header. */
         public static Answer from(ExtFields ext) {
             return new Answer(ext.get(REVISION));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder().put(REVISION, revision).build();
         }

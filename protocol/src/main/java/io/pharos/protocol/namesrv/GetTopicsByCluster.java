@@ -7,15 +7,14 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * GET_TOPICS_BY_CLUSTER (224): asks for the topics of a cluster.
+ * GET_TOPICS_BY_CLUSTER (224): returns the topics of a cluster.
  *
- * <p>Answers: 0 with a topic list as the body, or 1 when that is turned off. Source: the original's {@code
- * GetTopicsByClusterRequestHeader}.
+ * <p>Responses: 0 with a topic list as the body, or 1 when that is disabled. Source: Apache RocketMQ's
+ * {@code GetTopicsByClusterRequestHeader}.
  *
  * @param cluster not blank
  */
 public record GetTopicsByCluster(String cluster) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<GetTopicsByCluster> SPEC =
             new RequestSpec<>(224, "GET_TOPICS_BY_CLUSTER", GetTopicsByCluster::decode);
 

@@ -6,8 +6,9 @@ import java.util.List;
 /** The requests of a name server. */
 public final class NameServerRequests {
     /**
-     * The original's that a name server answers, by code; {@link io.pharos.protocol.extension.ExtensionRequests} has the
-     * others. {@link NotifyMinBrokerIdChange} is not among them: it sends that one.
+     * The Apache RocketMQ requests that a name server handles, by code.
+     * {@link io.pharos.protocol.extension.ExtensionRequests} has the extensions. {@link NotifyMinBrokerIdChange} is not
+     * included, because the name server sends it.
      */
     public static final List<RequestSpec<?>> ALL = List.of(
             PutKvConfig.SPEC,

@@ -8,15 +8,15 @@ import io.pharos.protocol.frame.RequestSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * NOTIFY_MIN_BROKER_ID_CHANGE (905): a name server tells a group's members that their smallest id changed.
+ * NOTIFY_MIN_BROKER_ID_CHANGE (905): a name server notifies a group's members that their smallest id changed.
  *
- * <p>Answers: none, it is sent one-way. Source: the original's {@code NotifyMinBrokerIdChangeRequestHeader}.
+ * <p>Responses: none, it is sent one-way. Source: Apache RocketMQ's {@code NotifyMinBrokerIdChangeRequestHeader}.
  *
  * @param minBrokerId the new smallest id
- * @param brokerName never set by the original
+ * @param brokerName never set by Apache RocketMQ
  * @param minBrokerAddr address of that member
- * @param offlineBrokerAddr the member that left; null when one came
- * @param haBrokerAddr replication address of the member that came; null when one left
+ * @param offlineBrokerAddr the member that left; null when one joined
+ * @param haBrokerAddr replication address of the member that joined; null when one left
  */
 public record NotifyMinBrokerIdChange(
         @Nullable Long minBrokerId,
@@ -25,7 +25,6 @@ public record NotifyMinBrokerIdChange(
         @Nullable String offlineBrokerAddr,
         @Nullable String haBrokerAddr)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<NotifyMinBrokerIdChange> SPEC =
             new RequestSpec<>(905, "NOTIFY_MIN_BROKER_ID_CHANGE", NotifyMinBrokerIdChange::decode);
 

@@ -9,14 +9,13 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * PUT_KV_CONFIG (100): sets a value of the key-value configuration.
  *
- * <p>Answers: 0. Source: the original's {@code PutKVConfigRequestHeader}.
+ * <p>Responses: 0. Source: Apache RocketMQ's {@code PutKVConfigRequestHeader}.
  *
  * @param namespace groups the keys, not blank
  * @param key not blank
  * @param value may be empty
  */
 public record PutKvConfig(String namespace, String key, String value) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<PutKvConfig> SPEC = new RequestSpec<>(100, "PUT_KV_CONFIG", PutKvConfig::decode);
 
     private static PutKvConfig decode(Command command) {

@@ -8,20 +8,19 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * QUERY_DATA_VERSION (322): a broker asks whether its topics differ from the known ones; counts as a heartbeat.
+ * QUERY_DATA_VERSION (322): a broker checks whether its topics differ from the registered ones; counts as a heartbeat.
  *
- * <p>Answers: 0 with an {@link Answer} and the known version as the body. Source: the original's {@code
- * QueryDataVersionRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer} and the known version as the body. Source: Apache RocketMQ's
+ * {@code QueryDataVersionRequestHeader}.
  *
  * @param brokerName not blank
  * @param brokerAddr {@code host:port} that clients reach it by
  * @param clusterName not blank
- * @param brokerId 0 for the master, and when not said
+ * @param brokerId 0 for the master, and if absent
  * @param body the data version in JSON, empty for none; shared, not copied
  */
 public record QueryDataVersion(String brokerName, String brokerAddr, String clusterName, long brokerId, ByteBuffer body)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<QueryDataVersion> SPEC =
             new RequestSpec<>(322, "QUERY_DATA_VERSION", QueryDataVersion::decode);
 
@@ -42,17 +41,17 @@ public record QueryDataVersion(String brokerName, String brokerAddr, String clus
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param changed whether the broker must register
      */
     public record Answer(boolean changed) {
-        /** Reads them from an answer; a missing field reads as unchanged, as in the original. */
+        /** Decodes the response header. A missing field means unchanged, as in Apache RocketMQ. */
         public static Answer from(ExtFields ext) {
-            return new Answer(new FieldReader("QUERY_DATA_VERSION answer", ext).flag("changed"));
+            return new Answer(new FieldReader("QUERY_DATA_VERSION response", ext).flag("changed"));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("changed", Boolean.toString(changed));
         }

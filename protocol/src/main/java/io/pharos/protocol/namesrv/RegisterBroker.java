@@ -9,20 +9,21 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REGISTER_BROKER (103): a broker tells its identity, addresses and topics. Sent every 10 to 60 seconds and at
- * each change of a topic.
+ * REGISTER_BROKER (103): a broker registers its identity, addresses and topics. Sent every 10 to 60 seconds and at each
+ * change of a topic.
  *
- * <p>Answers: 0 with an {@link Answer} and perhaps the ordered-topic table as the body, or 1. Source: the
- * original's {@code RegisterBrokerRequestHeader} and, for the zone, {@code BrokerOuterAPI}.
+ * <p>Responses: 0 with an {@link Answer} and optionally the ordered-topic table as the body, or 1. Source: Apache
+ * RocketMQ's {@code RegisterBrokerRequestHeader} and, for the zone, {@code BrokerOuterAPI}.
  *
  * @param brokerName not blank
  * @param brokerAddr {@code host:port} that clients reach it by
  * @param clusterName not blank
- * @param haServerAddr {@code host:port} of replication; null when not said
+ * @param haServerAddr {@code host:port} of replication; null if absent
  * @param brokerId 0 for the master; -1 from a broker of a DLedger group whose role is not decided yet
- * @param heartbeatTimeoutMillis silence after which the broker counts as gone, 1000 to 3600000 ms; null for the name
- *      server's default
- * @param enableActingMaster whether the smallest slave may stand in for a lost master; null from brokers before 5.0
+ * @param heartbeatTimeoutMillis the time without a heartbeat after which the broker is removed, 1000 to 3600000 ms;
+ *     null for the name server's default
+ * @param enableActingMaster whether the slave with the lowest id may act for a lost master; null from brokers before
+ *     5.0
  * @param compressed whether the body is deflated
  * @param bodyCrc32 CRC-32 of the raw body without its highest bit; 0 for unchecked
  * @param zoneName zone of the broker; null for none
@@ -41,7 +42,6 @@ public record RegisterBroker(
         @Nullable String zoneName,
         ByteBuffer body)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<RegisterBroker> SPEC =
             new RequestSpec<>(103, "REGISTER_BROKER", RegisterBroker::decode);
 
@@ -85,20 +85,20 @@ public record RegisterBroker(
     }
 
     /**
-     * Fields of the answer, both absent for a master.
+     * Fields of the response, both absent for a master.
      *
      * @param haServerAddr replication address of the group's master; null when there is none
      * @param masterAddr address of the group's master; null when there is none
      */
     public record Answer(
             @Nullable String haServerAddr, @Nullable String masterAddr) {
-        /** Reads them from an answer. */
+        /** Decodes the response header. */
         public static Answer from(ExtFields ext) {
-            FieldReader fields = new FieldReader("REGISTER_BROKER answer", ext);
+            FieldReader fields = new FieldReader("REGISTER_BROKER response", ext);
             return new Answer(fields.optionalText("haServerAddr"), fields.optionalText("masterAddr"));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.builder()
                     .put("haServerAddr", haServerAddr)

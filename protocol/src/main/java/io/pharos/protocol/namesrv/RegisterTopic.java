@@ -10,13 +10,12 @@ import java.nio.ByteBuffer;
 /**
  * REGISTER_TOPIC_IN_NAMESRV (217): adds queues of a topic to known brokers.
  *
- * <p>Answers: 0. Source: the original's {@code RegisterTopicRequestHeader}.
+ * <p>Responses: 0. Source: Apache RocketMQ's {@code RegisterTopicRequestHeader}.
  *
  * @param topic not blank
- * @param body a route of which the queues matter; shared, not copied
+ * @param body a route of which only the queues are used; shared, not copied
  */
 public record RegisterTopic(String topic, ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<RegisterTopic> SPEC =
             new RequestSpec<>(217, "REGISTER_TOPIC_IN_NAMESRV", RegisterTopic::decode);
 

@@ -9,16 +9,15 @@ import io.pharos.protocol.frame.RequestSpec;
 /**
  * UNREGISTER_BROKER (104): a broker leaves.
  *
- * <p>Answers: 0, also for an unknown broker. Source: the original's {@code UnRegisterBrokerRequestHeader}.
+ * <p>Responses: 0, also for an unknown broker. Source: Apache RocketMQ's {@code UnRegisterBrokerRequestHeader}.
  *
  * @param brokerName not blank
  * @param brokerAddr {@code host:port} that clients reach it by
  * @param clusterName not blank
- * @param brokerId 0 for the master, and when not said
+ * @param brokerId 0 for the master, and if absent
  */
 public record UnregisterBroker(String brokerName, String brokerAddr, String clusterName, long brokerId)
         implements Request {
-    /** Wire identity. */
     public static final RequestSpec<UnregisterBroker> SPEC =
             new RequestSpec<>(104, "UNREGISTER_BROKER", UnregisterBroker::decode);
 

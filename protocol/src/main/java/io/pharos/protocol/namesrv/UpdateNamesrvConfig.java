@@ -8,12 +8,11 @@ import java.nio.ByteBuffer;
 /**
  * UPDATE_NAMESRV_CONFIG (318): changes configuration keys.
  *
- * <p>Answers: 0, 16 for a key that must not change, or 1. Source: the original's {@code DefaultRequestProcessor}.
+ * <p>Responses: 0, 16 for a key that must not change, or 1. Source: Apache RocketMQ's {@code DefaultRequestProcessor}.
  *
  * @param body lines {@code key=value} in UTF-8; shared, not copied
  */
 public record UpdateNamesrvConfig(ByteBuffer body) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<UpdateNamesrvConfig> SPEC =
             new RequestSpec<>(318, "UPDATE_NAMESRV_CONFIG", UpdateNamesrvConfig::decode);
 

@@ -7,14 +7,13 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * WIPE_WRITE_PERM_OF_BROKER (205): takes the write permission from all topics of a broker.
+ * WIPE_WRITE_PERM_OF_BROKER (205): removes the write permission from all topics of a broker.
  *
- * <p>Answers: 0 with an {@link Answer}. Source: the original's {@code WipeWritePermOfBrokerRequestHeader}.
+ * <p>Responses: 0 with an {@link Answer}. Source: Apache RocketMQ's {@code WipeWritePermOfBrokerRequestHeader}.
  *
  * @param brokerName not blank
  */
 public record WipeWritePermission(String brokerName) implements Request {
-    /** Wire identity. */
     public static final RequestSpec<WipeWritePermission> SPEC =
             new RequestSpec<>(205, "WIPE_WRITE_PERM_OF_BROKER", WipeWritePermission::decode);
 
@@ -34,18 +33,18 @@ public record WipeWritePermission(String brokerName) implements Request {
     }
 
     /**
-     * Fields of the answer.
+     * Fields of the response.
      *
      * @param wipeTopicCount number of topics of the broker
      */
     public record Answer(int wipeTopicCount) {
-        /** Reads them from an answer; throws when the count is missing or no number from 0 on. */
+        /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
-            return new Answer((int) new FieldReader("WIPE_WRITE_PERM_OF_BROKER answer", ext)
+            return new Answer((int) new FieldReader("WIPE_WRITE_PERM_OF_BROKER response", ext)
                     .number("wipeTopicCount", 0, Integer.MAX_VALUE));
         }
 
-        /** The fields as sent. */
+        /** Encodes the header fields. */
         public ExtFields toExt() {
             return ExtFields.of("wipeTopicCount", Integer.toString(wipeTopicCount));
         }

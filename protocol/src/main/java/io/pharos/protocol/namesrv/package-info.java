@@ -1,5 +1,5 @@
 /**
- * The requests that a name server answers or sends: one record each, with its code, header fields, decode and encode.
+ * The requests that a name server handles or sends: one record each, with its code, header fields, decode and encode.
  */
 @NullMarked
 package io.pharos.protocol.namesrv;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a broker group as an answer shows them. Deeply immutable.
+ * The members of a broker group as they appear in a response. Deeply immutable.
  *
  * @param cluster name
  * @param brokerName name of the group
@@ -21,7 +21,6 @@ public record BrokerData(
         SortedMap<Long, String> addresses,
         @Nullable String zoneName,
         boolean enableActingMaster) {
-    /** Copies the addresses. */
     public BrokerData {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>((Map<Long, String>) addresses));
     }

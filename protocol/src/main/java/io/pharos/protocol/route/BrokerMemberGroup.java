@@ -8,21 +8,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The answer to GET_BROKER_MEMBER_GROUP (901). Deeply immutable.
+ * The response to GET_BROKER_MEMBER_GROUP (901). Deeply immutable.
  *
- * @param cluster as asked for
- * @param brokerName as asked for
+ * @param cluster as requested
+ * @param brokerName as requested
  * @param addresses by broker id; empty for an unknown broker
  */
 public record BrokerMemberGroup(String cluster, String brokerName, SortedMap<Long, String> addresses) {
     private static final String WHAT = "broker member group";
 
-    /** Copies the addresses. */
     public BrokerMemberGroup {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>((Map<Long, String>) addresses));
     }
 
-    /** Writes the body. */
     public byte[] encode(JsonDialect dialect) {
         return Json.write(json -> {
             json.writeStartObject();

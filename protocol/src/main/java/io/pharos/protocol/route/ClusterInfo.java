@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The answer to GET_BROKER_CLUSTER_INFO (106). Deeply immutable.
+ * The response to GET_BROKER_CLUSTER_INFO (106). Deeply immutable.
  *
  * @param brokers group by broker name
  * @param clusters broker names by cluster
@@ -18,7 +18,6 @@ import java.util.TreeSet;
 public record ClusterInfo(SortedMap<String, BrokerData> brokers, SortedMap<String, SortedSet<String>> clusters) {
     private static final String WHAT = "cluster info";
 
-    /** Copies the maps. */
     public ClusterInfo {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>((Map<String, BrokerData>) brokers));
         SortedMap<String, SortedSet<String>> copy = new TreeMap<>();
@@ -26,7 +25,6 @@ public record ClusterInfo(SortedMap<String, BrokerData> brokers, SortedMap<Strin
         clusters = Collections.unmodifiableSortedMap(copy);
     }
 
-    /** Writes the body. */
     public byte[] encode(JsonDialect dialect) {
         return Json.write(json -> {
             json.writeStartObject();

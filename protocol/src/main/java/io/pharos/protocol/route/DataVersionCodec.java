@@ -12,7 +12,7 @@ public final class DataVersionCodec {
 
     private DataVersionCodec() {}
 
-    /** Writes the body of a 322 request or answer. */
+    /** Writes the body of a 322 request or response. */
     public static byte[] encode(DataVersion version) {
         return Json.write(json -> write(json, version));
     }
@@ -22,7 +22,7 @@ public final class DataVersionCodec {
         return Json.read(WHAT, body, DataVersionCodec::read);
     }
 
-    /** Writes it as a value within a document. */
+    /** Writes this object as a nested JSON value. */
     public static void write(JsonGenerator json, DataVersion version) throws IOException {
         json.writeStartObject();
         json.writeNumberField("counter", version.counter());
@@ -31,7 +31,7 @@ public final class DataVersionCodec {
         json.writeEndObject();
     }
 
-    /** Reads it as a value within a document. */
+    /** Reads a nested JSON value. */
     public static DataVersion read(JsonParser json) throws IOException {
         long[] parts = new long[3];
         Json.object(WHAT, json, (name, value) -> {

@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  * int32 count, then per static mapping: int32 length, JSON        (peers from 5.0)
  * </pre>
  *
- * <p>Inflating stops at {@link #MAX_INFLATED} bytes, and no length or count leads to memory that has not been earned by
- * bytes.
+ * <p>Inflating stops at {@link #MAX_INFLATED} bytes, and memory is allocated for the bytes present, not for a claimed
+ * length or count.
  */
 final class DeflatedRegistration {
-    /** Inflated bytes at most; 50,000 topics take a tenth of it. */
+    /** The maximum inflated size. 50,000 topics need a tenth of it. */
     static final int MAX_INFLATED = 64 * 1024 * 1024;
 
-    /** Bytes of one block at most: a topic with its attributes, the filter servers, a mapping. */
+    /** The maximum size of one block: a topic with its attributes, the filter servers, or a mapping. */
     static final int MAX_BLOCK = 4 * 1024 * 1024;
 
     private static final String WHAT = "deflated registration body";
@@ -72,8 +72,8 @@ final class DeflatedRegistration {
             return new Registration(dataVersion, topics, mappings(input, parts), filterServers);
         } catch (EOFException tooShort) {
             throw Json.refused(WHAT, "it ends too early");
-        } catch (IOException damaged) {
-            throw Json.refused(WHAT, "it cannot be inflated: " + Quoted.bounded(String.valueOf(damaged.getMessage())));
+        } catch (IOException corrupt) {
+            throw Json.refused(WHAT, "it cannot be inflated: " + Quoted.bounded(String.valueOf(corrupt.getMessage())));
         }
     }
 
@@ -148,7 +148,7 @@ final class DeflatedRegistration {
         return (int) value;
     }
 
-    /** Attributes that do not parse are left out, as the original does: routes do not need them. */
+    /** Drops attributes that do not parse, as Apache RocketMQ does. Routes do not need them. */
     private static Map<String, String> attributes(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         try {
@@ -190,7 +190,7 @@ final class DeflatedRegistration {
         out.write(bytes);
     }
 
-    /** Counts what has been inflated. */
+    /** Reads inflated bytes and enforces the size limits. */
     private static final class Input {
         private final DataInputStream in;
         private long left = MAX_INFLATED;
@@ -200,7 +200,7 @@ final class DeflatedRegistration {
         }
 
         int count() throws IOException {
-            spend(Integer.BYTES);
+            consume(Integer.BYTES);
             int count = in.readInt();
             if (count < 0) {
                 throw Json.refused(WHAT, "a count is " + count);
@@ -224,7 +224,7 @@ final class DeflatedRegistration {
             if (length > MAX_BLOCK) {
                 throw Json.refused(WHAT, "a block has " + length + " bytes; at most " + MAX_BLOCK + " may be");
             }
-            spend(length);
+            consume(length);
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
                 throw new EOFException();
@@ -232,7 +232,7 @@ final class DeflatedRegistration {
             return bytes;
         }
 
-        private void spend(int bytes) {
+        private void consume(int bytes) {
             left -= bytes;
             if (left < 0) {
                 throw Json.refused(WHAT, "it inflates to more than " + MAX_INFLATED + " bytes");

@@ -4,6 +4,6 @@ package io.pharos.protocol.route;
 public enum JsonDialect {
     /** Quoted, as JSON demands. */
     STANDARD,
-    /** Bare numbers, the original's default: {@code {0:"10.0.0.1:10911"}}. */
+    /** Bare numbers, Apache RocketMQ's default: {@code {0:"10.0.0.1:10911"}}. */
     UNQUOTED_KEYS
 }

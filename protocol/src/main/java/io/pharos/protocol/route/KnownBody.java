@@ -4,27 +4,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The body of a registration that was decoded, kept to tell whether the next one says the same and, if not, where it
- * differs. A JSON body is kept as what comes before its topic table, the members in {@link TopicRun runs}, and what
- * comes after; any other form in one piece. Immutable and thread-safe.
+ * The body of a decoded registration, kept to detect whether and where the next one differs. A JSON body is stored as a
+ * head (the bytes before the topic table), the table's entries in {@link TopicRun runs}, and a tail. Other formats are
+ * stored in one piece. Immutable and thread-safe.
  *
- * <p>Stock 5.x brokers stamp each JSON body with the current time in {@code mappingDataVersion}, which nobody reads:
- * digits in there may differ.
+ * <p>Apache RocketMQ 5.x brokers write the current time into {@code mappingDataVersion} of each JSON body. That value
+ * is unused, so the comparison ignores its digits.
  */
 public final class KnownBody {
     private static final byte[] NOTHING = {};
 
     private final ByteBuffer head;
-    private final int freeStart;
-    private final int freeEnd;
+    private final int ignoredStart;
+    private final int ignoredEnd;
     private final List<TopicRun> runs;
     private final ByteBuffer tail;
     private final int size;
 
-    private KnownBody(byte[] head, int freeStart, int freeEnd, List<TopicRun> runs, byte[] tail) {
+    private KnownBody(byte[] head, int ignoredStart, int ignoredEnd, List<TopicRun> runs, byte[] tail) {
         this.head = ByteBuffer.wrap(head);
-        this.freeStart = freeStart;
-        this.freeEnd = freeEnd;
+        this.ignoredStart = ignoredStart;
+        this.ignoredEnd = ignoredEnd;
         this.runs = List.copyOf(runs);
         this.tail = ByteBuffer.wrap(tail);
         int bytes = head.length + tail.length;
@@ -34,68 +34,71 @@ public final class KnownBody {
         this.size = bytes;
     }
 
-    /** A body that counts byte by byte; the array is taken over. */
+    /** Creates a body that is compared byte by byte. Takes ownership of the array. */
     static KnownBody inOnePiece(byte[] bytes) {
         return new KnownBody(bytes, 0, 0, List.of(), NOTHING);
     }
 
     /**
-     * A JSON body in its parts, which are taken over.
+     * Creates a JSON body from its parts, and takes ownership of them.
      *
-     * @param freeStart where digits may differ, an index into the head
-     * @param freeEnd the end of that; equal to the start for nowhere
+     * @param ignoredStart the start of the range of the head in which digits are ignored
+     * @param ignoredEnd the end of that range; equal to the start if there is none
      */
-    static KnownBody of(byte[] head, int freeStart, int freeEnd, List<TopicRun> runs, byte[] tail) {
-        return new KnownBody(head, freeStart, freeEnd, runs, tail);
+    static KnownBody of(byte[] head, int ignoredStart, int ignoredEnd, List<TopicRun> runs, byte[] tail) {
+        return new KnownBody(head, ignoredStart, ignoredEnd, runs, tail);
     }
 
-    /** Length of the body; bytes. */
+    /** The body size in bytes. */
     public int size() {
         return size;
     }
 
-    /** The members of its topic table in their order; none when it is kept in one piece. */
+    /** The entries of the topic table, in order. Empty if the body is stored in one piece. */
     public List<TopicRun> runs() {
         return runs;
     }
 
-    /** Length of what no other body shares; bytes. */
+    /** The number of bytes that are not shared with other bodies. */
     public int ownBytes() {
         return head.remaining() + tail.remaining();
     }
 
-    /** Whether a body, from position to limit, says the same. Neither copies nor moves it. */
+    /** Whether a buffer has the same content from position to limit. Does not copy it or move its position. */
     public boolean sameContent(ByteBuffer body) {
         if (body.remaining() != size) {
             return false;
         }
-        ByteBuffer theirs = body.duplicate();
+        ByteBuffer candidate = body.duplicate();
         int at = body.position();
         int end = body.limit();
-        if (!sameHead(theirs, at)) {
+        if (!sameHead(candidate, at)) {
             return false;
         }
         at += head.remaining();
         for (TopicRun run : runs) {
-            if (!run.isAt(theirs, at, end)) {
+            if (!run.isAt(candidate, at, end)) {
                 return false;
             }
             at += run.size();
         }
-        return tail.mismatch(theirs.limit(end).position(at)) < 0;
+        return tail.mismatch(candidate.limit(end).position(at)) < 0;
     }
 
-    private boolean sameHead(ByteBuffer theirs, int base) {
+    private boolean sameHead(ByteBuffer candidate, int base) {
         int length = head.remaining();
-        theirs.limit(base + length);
-        ByteBuffer mine = head.duplicate();
+        candidate.limit(base + length);
+        ByteBuffer known = head.duplicate();
         for (int from = 0; ; ) {
-            int difference = mine.position(from).mismatch(theirs.position(base + from));
+            int difference = known.position(from).mismatch(candidate.position(base + from));
             if (difference < 0) {
                 return true;
             }
             int at = from + difference;
-            if (at < freeStart || at >= freeEnd || !isDigit(mine.get(at)) || !isDigit(theirs.get(base + at))) {
+            if (at < ignoredStart
+                    || at >= ignoredEnd
+                    || !isDigit(known.get(at))
+                    || !isDigit(candidate.get(base + at))) {
                 return false;
             }
             from = at + 1;

@@ -8,19 +8,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The answer to GET_KVLIST_BY_NAMESPACE (219), also the body of a registration's answer. Deeply immutable.
+ * The response to GET_KVLIST_BY_NAMESPACE (219), also the body of a registration response. Deeply immutable.
  *
  * @param table values by key
  */
 public record KvTable(SortedMap<String, String> table) {
     private static final String WHAT = "key-value table";
 
-    /** Copies the map. */
     public KvTable {
         table = Collections.unmodifiableSortedMap(new TreeMap<>((Map<String, String>) table));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -33,7 +31,6 @@ public record KvTable(SortedMap<String, String> table) {
         });
     }
 
-    /** Reads a body. */
     public static KvTable decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             SortedMap<String, String> table = new TreeMap<>();

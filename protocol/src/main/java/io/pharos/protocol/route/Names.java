@@ -4,17 +4,18 @@ import io.pharos.protocol.frame.Quoted;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for names and addresses. Each method gives the reason why a text is refused, with the rule and the text
- * made fit for a remark, or null when it is fine.
+ * Validates names and addresses. Each method returns null for a valid text. Otherwise it returns a reason for a remark,
+ * which states the rule and quotes the sanitized text.
  *
- * <p>Source for topics: the original's {@code TopicValidator}. The original has no rule for the names of brokers and
- * clusters, which default to the host's name, so theirs keep out only what no listing, log line or path can carry.
+ * <p>Source for topics: Apache RocketMQ's {@code TopicValidator}. Apache RocketMQ has no rule for broker and cluster
+ * names, which default to the host name. The rules for those only exclude what would break a listing, a log line or a
+ * path.
  */
 public final class Names {
-    /** Begins the topic of a consumer group's retries, whose name follows. */
+    /** The prefix of a retry topic. The consumer group's name follows. */
     public static final String RETRY = "%RETRY%";
 
-    /** Begins the topic of a consumer group's dead letters. */
+    /** The prefix of a dead-letter topic. */
     public static final String DEAD_LETTERS = "%DLQ%";
 
     private static final int MAX_NAME = 127;
@@ -24,8 +25,8 @@ public final class Names {
     private Names() {}
 
     /**
-     * Reason against a topic that people or clients name: letters, digits and {@code %|_-}, 1 to 127 of them, or to
-     * 255 with the prefix of a retry or dead-letter topic.
+     * Validates a topic name from a user or client. It must have 1 to 127 letters, digits and {@code %|_-}, or up to
+     * 255 for a retry or dead-letter topic.
      */
     public static @Nullable String topicProblem(String topic) {
         int max = topic.startsWith(RETRY) || topic.startsWith(DEAD_LETTERS) ? MAX_DERIVED_TOPIC : MAX_NAME;
@@ -41,28 +42,28 @@ public final class Names {
     }
 
     /**
-     * Reason against a topic that a broker announces, in its table (103) or apart from it (217). Brokers make topics
-     * named after themselves and their cluster, alone or with a prefix or suffix, and retry topics with a {@code +} in
-     * them, without applying the rule for topics: a host name with dots is such a topic. One that is refused would keep
-     * the whole broker out.
+     * Validates a topic name that a broker registers, in its topic table (103) or separately (217). The rule is more
+     * lenient, because brokers create topics without validating them: topics named after the broker or its cluster,
+     * possibly with a prefix or suffix, and retry topics that contain {@code +}. A host name with dots is an example.
+     * Rejecting one such topic would reject the whole registration.
      */
     public static @Nullable String registeredTopicProblem(String topic) {
         return nameProblem("topic", topic, MAX_DERIVED_TOPIC);
     }
 
-    /** Reason against a broker's name: blank, over 127 characters, control characters, path separators. */
+    /** Validates a broker name: not blank, at most 127 characters, no control characters or path separators. */
     public static @Nullable String brokerNameProblem(String brokerName) {
         return nameProblem("brokerName", brokerName, MAX_NAME);
     }
 
-    /** Reason against a cluster's name: blank, over 127 characters, control characters, path separators. */
+    /** Validates a cluster name: not blank, at most 127 characters, no control characters or path separators. */
     public static @Nullable String clusterNameProblem(String clusterName) {
         return nameProblem("clusterName", clusterName, MAX_NAME);
     }
 
     /**
-     * Reason against an address: it is {@code host:port}, where the last colon separates (an IPv6 host may come with
-     * or without brackets), the host has no blanks, commas or control characters and the port is 1 to 65535.
+     * Validates a {@code host:port} address. The last colon is the separator, so brackets around an IPv6 host are
+     * optional. The host must have no whitespace, commas or control characters, and the port must be from 1 to 65535.
      */
     public static @Nullable String addressProblem(String address) {
         int colon = address.lastIndexOf(':');
@@ -95,7 +96,7 @@ public final class Names {
         }
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
-            if (c == '/' || c == '\\' || (isUnusual(c) && isUnprintable(c))) {
+            if (c == '/' || c == '\\' || (isOutsidePrintableAscii(c) && isUnprintable(c))) {
                 return what + " " + quoted(name) + " must not have control characters or path separators";
             }
         }
@@ -120,8 +121,8 @@ public final class Names {
                 || c == '-';
     }
 
-    /** Tells nearly all characters of nearly all names apart from those worth a closer look. */
-    private static boolean isUnusual(char c) {
+    /** A fast check: only characters outside printable ASCII need the slower one. */
+    private static boolean isOutsidePrintableAscii(char c) {
         return c < ' ' || c > '~';
     }
 

@@ -3,54 +3,53 @@ package io.pharos.protocol.route;
 import io.pharos.protocol.json.Json;
 
 /**
- * Counts the topics, attributes and mapped queues of one registration: each takes some hundred bytes, however few it has
- * on the wire, where there is room for millions. Not thread-safe.
+ * Limits the number of topics, attributes and mapped queues in one registration. Each uses a few hundred bytes of heap,
+ * however small it is on the wire, and a body could hold millions. Not thread-safe.
  */
 final class PartCount {
-    private static final int MOST = most(Runtime.getRuntime().maxMemory());
-    private static final int MOST_ATTRIBUTES = 1_000;
+    private static final int MAX_PARTS = maxParts(Runtime.getRuntime().maxMemory());
+    private static final int MAX_ATTRIBUTES = 1_000;
 
     private final String what;
     private int parts;
 
     /**
-     * Counts none yet.
+     * Creates a counter.
      *
-     * @param what names the body in refusals
+     * @param what names the body in error messages
      */
     PartCount(String what) {
         this.what = what;
     }
 
-    /** What one registration may have under a heap of so many bytes: some hundred bytes each, while it is applied. */
-    static int most(long heap) {
+    /** The limit for a heap of the given size in bytes. Each part needs a few hundred bytes while it is applied. */
+    static int maxParts(long heap) {
         return (int) Math.min(500_000, heap / 2_000);
     }
 
-    /** One more topic. */
     void add(TopicConfig topic) {
         add(1 + topic.attributes().size());
     }
 
-    /** One more mapping. */
     void add(QueueMapping mapping) {
         add(1 + mapping.currIdMap().size());
     }
 
     private void add(int more) {
         parts += more;
-        if (parts > MOST) {
+        if (parts > MAX_PARTS) {
             throw Json.refused(
                     what,
-                    "it has more than " + MOST + " topics, attributes and mapped queues; spread the topics over several"
+                    "it has more than " + MAX_PARTS
+                            + " topics, attributes and mapped queues; spread the topics over several"
                             + " brokers, or raise PHAROS_HEAP");
         }
     }
 
-    /** Refuses a topic that has so many attributes when that is too many. */
-    static void boundAttributes(String what, int attributes) {
-        if (attributes > MOST_ATTRIBUTES) {
-            throw Json.refused(what, "a topic has more than " + MOST_ATTRIBUTES + " attributes");
+    /** Rejects a topic that has too many attributes. */
+    static void checkAttributeCount(String what, int attributes) {
+        if (attributes > MAX_ATTRIBUTES) {
+            throw Json.refused(what, "a topic has more than " + MAX_ATTRIBUTES + " attributes");
         }
     }
 }

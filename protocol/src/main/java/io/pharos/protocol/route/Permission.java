@@ -1,6 +1,6 @@
 package io.pharos.protocol.route;
 
-/** Bits of a topic's permission. Source: the original's {@code PermName}. */
+/** Bits of a topic's permission. Source: Apache RocketMQ's {@code PermName}. */
 public final class Permission {
     public static final int PRIORITY = 8;
     public static final int READ = 4;

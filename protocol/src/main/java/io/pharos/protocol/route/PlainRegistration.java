@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A JSON body while it is read: what it says and where its parts are. */
+/** Parses a JSON registration body, and records the byte positions of its parts. */
 final class PlainRegistration {
     static final String WHAT = "registration body";
     private static final String WRAPPER = "topicConfigSerializeWrapper";
@@ -51,7 +51,7 @@ final class PlainRegistration {
         return registration(topics);
     }
 
-    /** What it says, with another topic table. */
+    /** Returns the registration with another topic table. */
     Registration registration(Map<String, TopicConfig> table) {
         return new Registration(dataVersion, table, mappings, filters);
     }
@@ -85,7 +85,7 @@ final class PlainRegistration {
             case "mappingDataVersion" -> {
                 int start = offset(json);
                 json.skipChildren();
-                layout.free(start, offset(json));
+                layout.ignoreDigits(start, offset(json));
             }
             case "topicConfigTable" -> {
                 layout.table(offset(json));
@@ -108,27 +108,29 @@ final class PlainRegistration {
         layout.entry(topic, offset(json));
     }
 
-    /** The index behind what was read; exact behind the brackets of objects. */
+    /** The byte index after the last token. It is exact after the braces of an object. */
     private static int offset(JsonParser json) {
         return (int) json.currentLocation().getByteOffset();
     }
 
     /** Where the parts are, as byte indexes. */
     static final class Layout {
-        /** Bytes whose digits may differ; what stock brokers send there has about 70. */
-        private static final int MOST_FREE = 256;
+        /**
+         * The maximum length of the range whose digits are ignored. Apache RocketMQ brokers send about 70 bytes there.
+         */
+        private static final int MAX_IGNORED_BYTES = 256;
 
         private final List<TopicConfig> topics = new ArrayList<>();
         private int[] ends = new int[16];
         private int tables;
-        private int freeStart;
-        private int freeEnd;
+        private int ignoredStart;
+        private int ignoredEnd;
 
-        /** A long one counts byte by byte: each digit that differs costs a comparison, on an event loop. */
-        private void free(int start, int end) {
-            boolean usual = end - start <= MOST_FREE;
-            freeStart = usual ? start : 0;
-            freeEnd = usual ? end : 0;
+        /** A longer range is compared exactly, because each differing digit costs one comparison on an event loop. */
+        private void ignoreDigits(int start, int end) {
+            boolean withinLimit = end - start <= MAX_IGNORED_BYTES;
+            ignoredStart = withinLimit ? start : 0;
+            ignoredEnd = withinLimit ? end : 0;
         }
 
         private void table(int start) {
@@ -149,29 +151,32 @@ final class PlainRegistration {
             return tables == 1 && topics.isEmpty() && ends[0] == index;
         }
 
-        /** The bytes that this was read from, in their parts. */
+        /** Splits the parsed bytes into head, topic runs and tail. */
         KnownBody split(byte[] bytes, UnaryOperator<TopicRun> share) {
             if (tables > 1 || !isUtf8(bytes)) {
                 return KnownBody.inOnePiece(bytes);
             }
-            TopicRun.Cutter cutter = new TopicRun.Cutter(ByteBuffer.wrap(bytes), ends[0], share);
+            TopicRun.Splitter splitter = new TopicRun.Splitter(ByteBuffer.wrap(bytes), ends[0], share);
             for (int i = 0; i < topics.size(); i++) {
-                cutter.add(topics.get(i), ends[i + 1]);
+                splitter.add(topics.get(i), ends[i + 1]);
             }
             int head = tables == 0 ? bytes.length : ends[0];
             int tail = tables == 0 ? bytes.length : ends[topics.size()];
-            return around(Arrays.copyOf(bytes, head), cutter.finish(), Arrays.copyOfRange(bytes, tail, bytes.length));
+            return assemble(
+                    Arrays.copyOf(bytes, head), splitter.finish(), Arrays.copyOfRange(bytes, tail, bytes.length));
         }
 
-        /** Only then are the indexes those of bytes: the JSON library reads UTF-16, UTF-32 and byte order marks too. */
+        /**
+         * The indexes are byte offsets only for plain UTF-8. Jackson also accepts UTF-16, UTF-32 and byte order marks.
+         */
         private static boolean isUtf8(byte[] bytes) {
             return bytes.length > 1 && bytes[0] == '{' && bytes[1] != 0;
         }
 
-        /** A body of these parts, whose head is the one that this was read from. */
-        KnownBody around(byte[] head, List<TopicRun> runs, byte[] tail) {
-            boolean inHead = freeEnd <= head.length;
-            return KnownBody.of(head, inHead ? freeStart : 0, inHead ? freeEnd : 0, runs, tail);
+        /** Assembles a body from its parts. The head must be the one that was parsed for this layout. */
+        KnownBody assemble(byte[] head, List<TopicRun> runs, byte[] tail) {
+            boolean inHead = ignoredEnd <= head.length;
+            return KnownBody.of(head, inHead ? ignoredStart : 0, inHead ? ignoredEnd : 0, runs, tail);
         }
     }
 }

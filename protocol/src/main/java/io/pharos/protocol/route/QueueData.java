@@ -1,11 +1,11 @@
 package io.pharos.protocol.route;
 
 /**
- * A topic's queues on one broker group, as an answer shows them.
+ * A topic's queues on one broker group, as they appear in a route.
  *
  * @param brokerName name of the group
- * @param readQueues queues to consume from; count
- * @param writeQueues queues to send to; count
+ * @param readQueues the number of queues to consume from
+ * @param writeQueues the number of queues to send to
  * @param permission bits of {@link Permission}
  * @param sysFlag as in {@link TopicConfig}
  */

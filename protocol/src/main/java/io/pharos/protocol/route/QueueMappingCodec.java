@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The static mapping of a topic, inside registrations and routes. */
 final class QueueMappingCodec {
     private static final String WHAT = "static-topic mapping";
-    private static final int MOST_QUEUES = 100_000;
+    private static final int MAX_QUEUES = 100_000;
 
     private QueueMappingCodec() {}
 
@@ -66,8 +66,8 @@ final class QueueMappingCodec {
                 case "currIdMap" ->
                     Json.object(WHAT, json, (id, value) -> {
                         currIdMap.put((int) Json.parse(WHAT, id), Json.integer(WHAT, value));
-                        if (currIdMap.size() > MOST_QUEUES) {
-                            throw Json.refused(WHAT, "a topic has more than " + MOST_QUEUES + " mapped queues");
+                        if (currIdMap.size() > MAX_QUEUES) {
+                            throw Json.refused(WHAT, "a topic has more than " + MAX_QUEUES + " mapped queues");
                         }
                     });
                 default -> json.skipChildren();

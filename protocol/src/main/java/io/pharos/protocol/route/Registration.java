@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataVersion version of the topic table
  * @param topics by name, in wire order
  * @param mappings static-topic mappings by topic
- * @param filterServers addresses; null when the form cannot carry them (before 3.0.11), which leaves the known ones
+ * @param filterServers addresses; null when the form cannot carry them (before 3.0.11), which keeps the registered ones
  */
 public record Registration(
         DataVersion dataVersion,
@@ -20,7 +20,7 @@ public record Registration(
     /** A registration without a body. */
     public static final Registration EMPTY = new Registration(DataVersion.NONE, Map.of(), Map.of(), null);
 
-    /** Copies the filter list; the maps are taken over and must not be changed by the caller. */
+    /** Copies the filter list. Takes ownership of the maps, which the caller must not change. */
     public Registration {
         filterServers = filterServers == null ? null : List.copyOf(filterServers);
     }

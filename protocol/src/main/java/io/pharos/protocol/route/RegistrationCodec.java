@@ -11,30 +11,30 @@ import java.util.function.UnaryOperator;
 
 /**
  * The bodies of REGISTER_BROKER (103): the bare object of peers before 3.0.11, the JSON object since, and its deflated
- * form ({@link DeflatedRegistration}). Source: the original's {@code RegisterBrokerBody} and {@code
- * DefaultRequestProcessor}.
+ * form ({@link DeflatedRegistration}). Source: Apache RocketMQ's {@code RegisterBrokerBody} and
+ * {@code DefaultRequestProcessor}.
  */
 public final class RegistrationCodec {
     /** Peers below this version send a bare topic table. */
     public static final int FIRST_FULL_VERSION = 37;
 
     private static final byte ZLIB = 0x78;
-    private static final int MOST_FILTER_SERVERS = 1_000;
-    private static final RegistrationDecoder WHOLE = new RegistrationDecoder(UnaryOperator.identity());
+    private static final int MAX_FILTER_SERVERS = 1_000;
+    private static final RegistrationDecoder FULL_DECODER = new RegistrationDecoder(UnaryOperator.identity());
 
     private RegistrationCodec() {}
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
      * @param version of the sender, from the frame
-     * @param compressed as the header says; a deflated body is known by its first byte all the same, because stock
-     *     brokers say false for it
+     * @param compressed from the header. A deflated body is also detected by its first byte, because Apache RocketMQ
+     *     brokers send false for it
      * @param body from position to limit, which are not moved
-     * @throws io.pharos.protocol.frame.RequestFailed naming what is wrong
+     * @throws io.pharos.protocol.frame.RequestFailed if the body is invalid
      */
     public static Registration decode(int version, boolean compressed, ByteBuffer body) {
-        return WHOLE.decode(version, compressed, body, null).registration();
+        return FULL_DECODER.decode(version, compressed, body, null).registration();
     }
 
     static boolean isLegacy(int version) {
@@ -46,7 +46,7 @@ public final class RegistrationCodec {
     }
 
     /**
-     * Writes the JSON form as stock 5.x brokers do.
+     * Writes the JSON form as Apache RocketMQ 5.x brokers do.
      *
      * @param mappingMillis the time that they stamp into {@code mappingDataVersion}
      */
@@ -104,14 +104,14 @@ public final class RegistrationCodec {
     }
 
     /**
-     * Reads a list; a body may have several, which are one.
+     * Reads a list of filter servers. Several lists in one body are merged.
      *
-     * @param what names the body in refusals
+     * @param what names the body in error messages
      */
     static void readFilterServers(String what, JsonParser json, List<String> into) throws IOException {
         Json.list(what, json, server -> {
-            if (into.size() >= MOST_FILTER_SERVERS) {
-                throw Json.refused(what, "a broker has more than " + MOST_FILTER_SERVERS + " filter servers");
+            if (into.size() >= MAX_FILTER_SERVERS) {
+                throw Json.refused(what, "a broker has more than " + MAX_FILTER_SERVERS + " filter servers");
             }
             into.add(String.valueOf(Json.text(server)));
         });

@@ -5,24 +5,24 @@ import java.nio.ByteBuffer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes registration bodies, by their differences where the broker's last body is known. Thread-safe. */
+/** Decodes registration bodies, incrementally if the broker's previous body is known. Thread-safe. */
 public final class RegistrationDecoder {
     private final UnaryOperator<TopicRun> share;
 
     /**
-     * Creates one.
+     * Creates a decoder.
      *
-     * @param share gives, for a run of topics, the one of the same bytes that is kept already, or the run itself
+     * @param share interns a run of topics: it returns a cached run with the same bytes, or the given run
      */
     public RegistrationDecoder(UnaryOperator<TopicRun> share) {
         this.share = share;
     }
 
     /**
-     * Reads a body as {@link RegistrationCodec#decode} does; the outcome is the same whatever is known.
+     * Decodes a body like {@link RegistrationCodec#decode}. The result does not depend on the previous body.
      *
-     * @param last of the same broker; null when there is none
-     * @throws io.pharos.protocol.frame.RequestFailed naming what is wrong
+     * @param last the previous body of the same broker; null if there is none
+     * @throws io.pharos.protocol.frame.RequestFailed if the body is invalid
      */
     public Decoded decode(int version, boolean compressed, ByteBuffer body, @Nullable KnownBody last) {
         if (!body.hasRemaining()) {
@@ -49,8 +49,8 @@ public final class RegistrationDecoder {
     /**
      * A decoded body.
      *
-     * @param registration what it says
-     * @param body to know the next ones by
+     * @param registration the content
+     * @param body the form with which the next body is compared
      */
     public record Decoded(Registration registration, KnownBody body) {}
 }

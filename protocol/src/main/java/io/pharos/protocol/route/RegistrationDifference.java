@@ -13,11 +13,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a JSON body by what differs from the broker's last one: entries of the topic table whose bytes are known are
- * taken over unread, the others are read one by one, and head and tail are read as the document that they make without
- * the table's content. Each part is complete by itself, so that the whole says what its parts say.
+ * Decodes a JSON body incrementally against the broker's previous one. Topic entries with unchanged bytes are reused
+ * without parsing, and the others are parsed one by one. The head and tail are parsed together, as a document with an
+ * empty topic table. Each part is self-contained, so the result equals that of a full parse.
  *
- * <p>A body that this is not made for gives null: another layout, too many differences, anything wrong.
+ * <p>Returns null if the body has another layout, too many differences or any error.
  */
 final class RegistrationDifference {
     private static final byte[] TABLE = "\"topicConfigTable\":{".getBytes(StandardCharsets.US_ASCII);
@@ -32,12 +32,12 @@ final class RegistrationDifference {
     private final UnaryOperator<TopicRun> share;
     private final Map<String, TopicConfig> topics;
 
-    /** The known topic that is expected next: its run, and its place in there. */
+    /** The known topic that is expected next: its run, and its index in that run. */
     private int nextRun;
 
     private int nextMember;
 
-    /** Creates one for a body, from position to limit, which are not moved. */
+    /** Creates a decoder for the bytes from position to limit. It does not move the buffer's position. */
     RegistrationDifference(ByteBuffer body, KnownBody last, UnaryOperator<TopicRun> share) {
         this.body = body.duplicate();
         this.start = body.position();
@@ -52,28 +52,28 @@ final class RegistrationDifference {
         if (table < 0) {
             return null;
         }
-        TopicRun.Cutter cutter = new TopicRun.Cutter(body, table, share);
-        int tail = readTable(table, cutter);
+        TopicRun.Splitter splitter = new TopicRun.Splitter(body, table, share);
+        int tail = readTable(table, splitter);
         if (tail < 0) {
             return null;
         }
         int headLength = table - start;
         byte[] frame = new byte[headLength + end - tail];
         body.limit(end).get(start, frame, 0, headLength).get(tail, frame, headLength, end - tail);
-        PlainRegistration around;
+        PlainRegistration envelope;
         try {
-            around = PlainRegistration.read(frame);
-        } catch (RequestFailed wrong) {
-            // Reading all of it finds the same, and says it of the body as it came.
+            envelope = PlainRegistration.read(frame);
+        } catch (RequestFailed invalid) {
+            // The full parse finds the same error, and reports it for the body as it was received.
             return null;
         }
-        if (!around.layout().isEmptyTableAt(headLength)) {
+        if (!envelope.layout().isEmptyTableAt(headLength)) {
             return null;
         }
         byte[] head = Arrays.copyOf(frame, headLength);
         byte[] rest = Arrays.copyOfRange(frame, headLength, frame.length);
-        KnownBody next = around.layout().around(head, cutter.finish(), rest);
-        return new RegistrationDecoder.Decoded(around.registration(topics), next);
+        KnownBody next = envelope.layout().assemble(head, splitter.finish(), rest);
+        return new RegistrationDecoder.Decoded(envelope.registration(topics), next);
     }
 
     private int tableStart() {
@@ -88,39 +88,39 @@ final class RegistrationDifference {
         return -1;
     }
 
-    /** Reads the members; gives the index of the bracket that closes the table, or -1. */
-    private int readTable(int table, TopicRun.Cutter cutter) {
+    /** Reads the entries. Returns the index of the brace that closes the table, or -1. */
+    private int readTable(int table, TopicRun.Splitter splitter) {
         int different = 0;
         int at = table;
         while (at < end) {
-            TopicRun run = knownRunAt(at, cutter);
+            TopicRun run = knownRunAt(at, splitter);
             if (run != null) {
-                cutter.add(run);
+                splitter.add(run);
                 run.topics().forEach(topic -> topics.put(topic.name(), topic));
                 at += run.size();
                 continue;
             }
-            Read member = knownMemberAt(at, cutter.isEmpty());
+            Entry member = knownMemberAt(at, splitter.isEmpty());
             if (member == null) {
                 if (body.limit(end).get(at) == '}') {
                     return at;
                 }
-                member = ++different > MAX_DIFFERENT ? null : readAt(at, cutter.isEmpty());
+                member = ++different > MAX_DIFFERENT ? null : readAt(at, splitter.isEmpty());
                 if (member == null) {
                     return -1;
                 }
-                passBy(member.topic().name());
+                skipPast(member.topic().name());
             }
             topics.put(member.topic().name(), member.topic());
             at += member.size();
-            cutter.add(member.topic(), at);
+            splitter.add(member.topic(), at);
         }
         return -1;
     }
 
-    /** The next known run if all of it is here. */
-    private @Nullable TopicRun knownRunAt(int at, TopicRun.Cutter cutter) {
-        if (!cutter.isBetweenRuns() || nextMember != 0 || !mayBeNext(cutter.isEmpty())) {
+    /** Returns the next known run if all of it is at this index. */
+    private @Nullable TopicRun knownRunAt(int at, TopicRun.Splitter splitter) {
+        if (!splitter.isBetweenRuns() || nextMember != 0 || !mayBeNext(splitter.isEmpty())) {
             return null;
         }
         TopicRun run = known.get(nextRun);
@@ -131,8 +131,8 @@ final class RegistrationDifference {
         return run;
     }
 
-    /** The next known member if it is here. */
-    private @Nullable Read knownMemberAt(int at, boolean first) {
+    /** Returns the next known entry if it is at this index. */
+    private @Nullable Entry knownMemberAt(int at, boolean first) {
         if (!mayBeNext(first)) {
             return null;
         }
@@ -140,7 +140,7 @@ final class RegistrationDifference {
         if (!run.memberIsAt(nextMember, body, at, end)) {
             return null;
         }
-        Read member = new Read(run.topics().get(nextMember), run.memberSize(nextMember));
+        Entry member = new Entry(run.topics().get(nextMember), run.memberSize(nextMember));
         expectAfter(nextRun, nextMember);
         return member;
     }
@@ -150,8 +150,8 @@ final class RegistrationDifference {
         return nextRun < known.size() && (nextRun == 0 && nextMember == 0) == first;
     }
 
-    /** Known members up to that of a topic that has been read anew don't come any more. */
-    private void passBy(String topic) {
+    /** Skips the known entries up to and including a topic that was just parsed again. */
+    private void skipPast(String topic) {
         int from = nextMember;
         for (int i = nextRun; i < known.size(); i++) {
             List<TopicConfig> members = known.get(i).topics();
@@ -171,7 +171,7 @@ final class RegistrationDifference {
         nextMember = last ? 0 : member + 1;
     }
 
-    private @Nullable Read readAt(int at, boolean first) {
+    private @Nullable Entry readAt(int at, boolean first) {
         int from = at;
         if (!first) {
             if (body.get(at) != ',') {
@@ -183,7 +183,7 @@ final class RegistrationDifference {
             int length = (int) Math.min(window, end - from);
             try {
                 return readWithin(at, from, length);
-            } catch (RequestFailed cutOrWrong) {
+            } catch (RequestFailed truncatedOrInvalid) {
                 if (length == end - from) {
                     return null;
                 }
@@ -191,8 +191,8 @@ final class RegistrationDifference {
         }
     }
 
-    /** Reads one member, as that of an object which begins just before it. */
-    private Read readWithin(int at, int from, int length) {
+    /** Parses one entry, as the first field of an object that is opened just before it. */
+    private Entry readWithin(int at, int from, int length) {
         byte[] window = new byte[length + 1];
         window[0] = '{';
         body.get(from, window, 1, length);
@@ -202,7 +202,7 @@ final class RegistrationDifference {
                 throw Json.refused(PlainRegistration.WHAT, "a topic is expected");
             }
             TopicConfig topic = TopicConfigReader.read(PlainRegistration.WHAT, key, json);
-            return new Read(topic, (int) json.currentLocation().getByteOffset() - 1 + from - at);
+            return new Entry(topic, (int) json.currentLocation().getByteOffset() - 1 + from - at);
         });
     }
 
@@ -211,5 +211,5 @@ final class RegistrationDifference {
      *
      * @param size bytes, the comma before it included
      */
-    private record Read(TopicConfig topic, int size) {}
+    private record Entry(TopicConfig topic, int size) {}
 }

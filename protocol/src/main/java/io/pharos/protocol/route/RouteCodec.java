@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a route answer (105) and of REGISTER_TOPIC_IN_NAMESRV (217), in either dialect. */
+/** The body of a route response (105) and of REGISTER_TOPIC_IN_NAMESRV (217), in either dialect. */
 public final class RouteCodec {
     private static final String WHAT = "topic route";
 

@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What some topics' routes are: the body of the answer to WATCH_ROUTES and of ROUTE_CHANGED.
+ * The route states of topics: the body of the response to WATCH_ROUTES and of ROUTE_CHANGED.
  *
  * <pre>
  * {"routes":[{"topic":"Orders","revision":"r1-17","state":"exists","route":{...}},
@@ -34,12 +34,12 @@ public final class RouteStates {
         EXISTS,
         /** No broker has it. */
         ABSENT,
-        /** The revision that the asker held is the current one. */
+        /** The client's revision is current. */
         UNCHANGED
     }
 
     /**
-     * What one topic's route is.
+     * The route state of one topic.
      *
      * @param revision of this state
      * @param route for {@link State#EXISTS}, else null
@@ -90,7 +90,6 @@ public final class RouteStates {
         return body.toByteArray();
     }
 
-    /** Reads a body. */
     public static List<One> decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             List<One> topics = new ArrayList<>();

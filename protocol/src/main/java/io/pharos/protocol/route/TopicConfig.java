@@ -6,13 +6,13 @@ import java.util.Map;
  * A topic as a broker registers it. Deeply immutable.
  *
  * @param name of the topic
- * @param readQueues queues to consume from; count
- * @param writeQueues queues to send to; count
+ * @param readQueues the number of queues to consume from
+ * @param writeQueues the number of queues to send to
  * @param permission bits of {@link Permission}
  * @param sysFlag bit 0 unit topic, bit 1 has a unit subscription; not carried by the deflated body form
  * @param order whether the topic is ordered; not carried by the deflated body form
- * @param filterType name of the original's {@code TopicFilterType}, usually {@code SINGLE_TAG}
- * @param attributes free attributes
+ * @param filterType name of Apache RocketMQ's {@code TopicFilterType}, usually {@code SINGLE_TAG}
+ * @param attributes free-form attributes
  */
 public record TopicConfig(
         String name,
@@ -23,22 +23,21 @@ public record TopicConfig(
         boolean order,
         String filterType,
         Map<String, String> attributes) {
-    /** Copies the attributes. */
     public TopicConfig {
         attributes = Map.copyOf(attributes);
     }
 
-    /** The same with another {@link #permission}. */
+    /** Returns a copy with another {@link #permission}. */
     public TopicConfig withPermission(int other) {
         return new TopicConfig(name, readQueues, writeQueues, other, sysFlag, order, filterType, attributes);
     }
 
-    /** The same with another {@link #order}. */
+    /** Returns a copy with another {@link #order}. */
     public TopicConfig withOrder(boolean other) {
         return new TopicConfig(name, readQueues, writeQueues, permission, sysFlag, other, filterType, attributes);
     }
 
-    /** The same with other {@link #attributes}. */
+    /** Returns a copy with other {@link #attributes}. */
     public TopicConfig withAttributes(Map<String, String> others) {
         return new TopicConfig(name, readQueues, writeQueues, permission, sysFlag, order, filterType, others);
     }

@@ -7,25 +7,25 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A topic's settings as a value within a document. Source: the original's {@code TopicConfig}. */
+/** A topic's settings as a value within a document. Source: Apache RocketMQ's {@code TopicConfig}. */
 public final class TopicConfigCodec {
     private TopicConfigCodec() {}
 
     /**
-     * Reads it; missing members have the original's defaults.
+     * Reads a topic. Missing fields get Apache RocketMQ's defaults.
      *
-     * @param what names the document in refusals
-     * @param others takes the members that no {@link TopicConfig} has
-     * @throws io.pharos.protocol.frame.RequestFailed when it has no name, or no settings of a topic are here
+     * @param what names the document in error messages
+     * @param others receives the fields that {@link TopicConfig} lacks
+     * @throws io.pharos.protocol.frame.RequestFailed if the value has no topic name or is not a topic configuration
      */
     public static TopicConfig read(String what, JsonParser json, Json.Member others) throws IOException {
         return TopicConfigReader.read(what, null, json, others);
     }
 
     /**
-     * Writes it.
+     * Writes a topic.
      *
-     * @param others members to stand behind its own, by name, as JSON
+     * @param others extra fields to write after the known ones, by name, as raw JSON
      */
     public static void write(JsonGenerator json, TopicConfig topic, Map<String, String> others) throws IOException {
         json.writeStartObject();

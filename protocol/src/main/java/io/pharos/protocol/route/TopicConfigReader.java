@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one entry of a topic table. Missing members have the original's defaults. */
+/** Reads one entry of a topic table. Missing members have Apache RocketMQ's defaults. */
 final class TopicConfigReader {
     static final int DEFAULT_QUEUES = 16;
     static final int DEFAULT_PERMISSION = Permission.READ | Permission.WRITE;
@@ -39,9 +39,9 @@ final class TopicConfigReader {
     /**
      * Reads an entry.
      *
-     * @param what names the body in refusals
-     * @param key that it stands behind; null where it has none
-     * @param others takes the members that no {@link TopicConfig} has
+     * @param what names the body in error messages
+     * @param key the entry's key in the table; null if it has none
+     * @param others receives the fields that {@link TopicConfig} lacks
      */
     static TopicConfig read(String what, @Nullable String key, JsonParser json, Json.Member others) throws IOException {
         String shown = key == null ? "" : Quoted.bounded(key);
@@ -95,7 +95,7 @@ final class TopicConfigReader {
             String text = Json.text(value);
             if (text != null) {
                 read.put(key, text);
-                PartCount.boundAttributes(what, read.size());
+                PartCount.checkAttributeCount(what, read.size());
             }
         });
         return read.isEmpty() ? Map.of() : read;

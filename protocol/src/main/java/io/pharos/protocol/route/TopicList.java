@@ -7,20 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to the topic lists (206, 224, 304, 311, 312, 313). Deeply immutable.
+ * The response to the topic lists (206, 224, 304, 311, 312, 313). Deeply immutable.
  *
  * @param topics names
- * @param brokerAddr a broker that can tell more (304); null for none
+ * @param brokerAddr a broker that can list more system topics (304); null for none
  */
 public record TopicList(List<String> topics, @Nullable String brokerAddr) {
     private static final String WHAT = "topic list";
 
-    /** Copies the list. */
     public TopicList {
         topics = List.copyOf(topics);
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -36,7 +34,6 @@ public record TopicList(List<String> topics, @Nullable String brokerAddr) {
         });
     }
 
-    /** Reads a body. */
     public static TopicList decode(ByteBuffer body) {
         return Json.read(WHAT, body, json -> {
             List<String> topics = new ArrayList<>();

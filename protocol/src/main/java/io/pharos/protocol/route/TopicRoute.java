@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a route query (the original's {@code TopicRouteData}). Deeply immutable.
+ * The response to a route query (Apache RocketMQ's {@code TopicRouteData}). Deeply immutable.
  *
  * @param brokers groups that have the topic
  * @param queues the topic's queues on each of them
@@ -19,7 +19,6 @@ public record TopicRoute(
         Map<String, List<String>> filterServers,
         @Nullable String orderTopicConf,
         @Nullable Map<String, QueueMapping> mappings) {
-    /** Copies the collections. */
     public TopicRoute {
         brokers = List.copyOf(brokers);
         queues = List.copyOf(queues);

@@ -7,29 +7,28 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Consecutive members of the topic table in a registration's JSON body: their bytes, the comma before each included,
- * and what they say. Brokers of a cluster mostly register the same topics, and register them again and again: equal
- * bytes are one object, kept once and decoded once, and compared in one go.
+ * Consecutive entries of the topic table in a registration's JSON body: their bytes, including the comma before each,
+ * and the decoded topics. The brokers of a cluster mostly register the same topics, and do so repeatedly. Equal bytes
+ * therefore share one object, which is stored once, decoded once and compared in bulk.
  *
- * <p>Where a run ends depends on the topics in it alone, so that a topic which comes or goes moves no end but its own
- * run's.
+ * <p>The end of a run depends only on the topics in it, so adding or removing a topic changes only its own run.
  *
- * <p>Immutable but for the count of holders, which belongs to one thread.
+ * <p>Immutable except for the reference count, which is confined to one thread.
  */
 public final class TopicRun {
-    /** The logarithm of the average: some KiB, which is where comparing more at a time gets no faster. */
+    /** The log2 of the average run length. That gives a few KiB, beyond which bulk comparison is no faster. */
     private static final int LENGTH_BITS = 5;
 
     private static final int MAX_LENGTH = 4 << LENGTH_BITS;
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
-    /** What a topic or an attribute takes of the heap beside its characters, about. */
+    /** The approximate heap use of a topic or an attribute, without its characters. */
     private static final int PART_BYTES = 120;
 
     private final ByteBuffer bytes;
     private final int[] ends;
     private final List<TopicConfig> topics;
-    private int holders;
+    private int references;
 
     private TopicRun(byte[] bytes, int[] ends, List<TopicConfig> topics) {
         this.bytes = ByteBuffer.wrap(bytes);
@@ -37,17 +36,17 @@ public final class TopicRun {
         this.topics = List.copyOf(topics);
     }
 
-    /** What the bytes say, in their order; at least one. */
+    /** The decoded topics, in order; at least one. */
     public List<TopicConfig> topics() {
         return topics;
     }
 
-    /** Bytes. */
+    /** The encoded size in bytes. */
     public int size() {
         return bytes.remaining();
     }
 
-    /** What it takes of the heap, about: the shortest topics take several times their bytes. */
+    /** The approximate heap use. The shortest topics need several times their encoded size. */
     public long heldBytes() {
         long parts = topics.size();
         for (TopicConfig topic : topics) {
@@ -61,37 +60,37 @@ public final class TopicRun {
         return bytes.equals(other.bytes);
     }
 
-    /** Counts one more who keeps this run; true for the first. */
+    /** Increments the reference count. Returns true for the first reference. */
     public boolean hold() {
-        return holders++ == 0;
+        return references++ == 0;
     }
 
-    /** Counts one less who keeps this run; true for the last. */
+    /** Decrements the reference count. Returns true if that was the last reference. */
     public boolean letGo() {
-        return --holders == 0;
+        return --references == 0;
     }
 
     /**
-     * Whether the bytes of a body from an index on are these.
+     * Whether a body contains this run at an index.
      *
-     * @param body moved by this: its position and limit are the caller's scratch
+     * @param body a scratch buffer, whose position and limit this method changes
      * @param end of the body
      */
     boolean isAt(ByteBuffer body, int at, int end) {
         return isAt(bytes, body, at, end);
     }
 
-    /** As {@link #isAt(ByteBuffer, int, int)}, for one of its members. */
+    /** Like {@link #isAt(ByteBuffer, int, int)}, for one entry. */
     boolean memberIsAt(int index, ByteBuffer body, int at, int end) {
         return isAt(bytes.slice(start(index), memberSize(index)), body, at, end);
     }
 
-    /** Whether a topic that follows begins another run; if not, this is the end of a table. */
+    /** Whether the next topic would start a new run. If not, this run is the end of a table. */
     boolean isComplete() {
         return endsRun(topics.get(topics.size() - 1).name(), topics.size());
     }
 
-    /** Bytes of one of its members. */
+    /** The encoded size of one entry. */
     int memberSize(int index) {
         return ends[index] - start(index);
     }
@@ -100,13 +99,13 @@ public final class TopicRun {
         return index == 0 ? 0 : ends[index - 1];
     }
 
-    private static boolean isAt(ByteBuffer mine, ByteBuffer body, int at, int end) {
-        int size = mine.remaining();
+    private static boolean isAt(ByteBuffer expected, ByteBuffer body, int at, int end) {
+        int size = expected.remaining();
         if (size > end - at) {
             return false;
         }
-        // The limit first: a position behind the old limit is refused.
-        return mine.mismatch(body.limit(at + size).position(at)) < 0;
+        // Set the limit first, because a position after the old limit is rejected.
+        return expected.mismatch(body.limit(at + size).position(at)) < 0;
     }
 
     private static boolean endsRun(String topic, int length) {
@@ -115,8 +114,8 @@ public final class TopicRun {
         return length == MAX_LENGTH || Integer.numberOfLeadingZeros(spread) >= LENGTH_BITS;
     }
 
-    /** Cuts a topic table into runs. Not thread-safe. */
-    static final class Cutter {
+    /** Splits a topic table into runs. Not thread-safe. */
+    static final class Splitter {
         private final ByteBuffer body;
         private final UnaryOperator<TopicRun> share;
         private final List<TopicRun> runs = new ArrayList<>();
@@ -125,19 +124,19 @@ public final class TopicRun {
         private int start;
 
         /**
-         * Creates one that has cut nothing yet.
+         * Creates a splitter.
          *
-         * @param body not moved by this
-         * @param start of the first member, an index into the body
-         * @param share gives, for a run, the one of the same bytes that is kept already, or the run itself
+         * @param body its position is not moved
+         * @param start the index of the first entry in the body
+         * @param share interns a run: it returns a cached run with the same bytes, or the given run
          */
-        Cutter(ByteBuffer body, int start, UnaryOperator<TopicRun> share) {
+        Splitter(ByteBuffer body, int start, UnaryOperator<TopicRun> share) {
             this.body = body.duplicate().clear();
             this.start = start;
             this.share = share;
         }
 
-        /** Whether the next member begins a run. */
+        /** Whether the next entry begins a run. */
         boolean isBetweenRuns() {
             return topics.isEmpty();
         }
@@ -147,16 +146,16 @@ public final class TopicRun {
             return runs.isEmpty() && topics.isEmpty();
         }
 
-        /** Adds the next member, which ends at an index of the body. */
+        /** Adds the next entry, which ends at an index of the body. */
         void add(TopicConfig topic, int end) {
             ends[topics.size()] = end - start;
             topics.add(topic);
             if (endsRun(topic.name(), topics.size())) {
-                cut();
+                endRun();
             }
         }
 
-        /** Adds a known run that follows; only between runs. */
+        /** Adds a known run. Only valid between runs. */
         void add(TopicRun run) {
             runs.add(run);
             start += run.size();
@@ -165,12 +164,12 @@ public final class TopicRun {
         /** All runs in their order. */
         List<TopicRun> finish() {
             if (!topics.isEmpty()) {
-                cut();
+                endRun();
             }
             return runs;
         }
 
-        private void cut() {
+        private void endRun() {
             int length = topics.size();
             byte[] bytes = new byte[ends[length - 1]];
             body.get(start, bytes);

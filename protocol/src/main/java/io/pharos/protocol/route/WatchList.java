@@ -12,21 +12,19 @@ import java.util.function.Supplier;
 /**
  * The body of WATCH_ROUTES and UNWATCH_ROUTES: {@code {"topics":{"Orders":"r1-17","Bills":null}}}. Deeply immutable.
  *
- * @param topics name to the revision that the sender holds, if any, in the order of the wire; a name that came twice
- *     has its last value
+ * @param topics name to the revision that the sender holds, if any, in wire order. If a name is repeated, the last
+ *     value wins
  */
 public record WatchList(Map<String, Optional<String>> topics) {
     private static final String WHAT = "watch list";
 
-    /** Characters of the longest revision; a longer one is none of a name server's, and is not to be remembered. */
-    private static final int MOST_OF_REVISION = 64;
+    /** The maximum length of a revision. No name server creates a longer one, so it is not stored. */
+    private static final int MAX_REVISION_CHARS = 64;
 
-    /** Copies the map. */
     public WatchList {
         topics = Collections.unmodifiableMap(new LinkedHashMap<>(topics));
     }
 
-    /** Writes the body. */
     public byte[] encode() {
         return Json.write(json -> {
             json.writeStartObject();
@@ -40,11 +38,11 @@ public record WatchList(Map<String, Optional<String>> topics) {
     }
 
     /**
-     * Reads a body. A revision of more than 64 characters counts as none.
+     * Decodes a body. A revision of more than 64 characters counts as none.
      *
-     * @param max topics at most
-     * @param tooMany what is thrown as soon as there are more
-     * @throws RequestFailed naming what is wrong
+     * @param max the maximum number of topics
+     * @param tooMany supplies the exception to throw as soon as there are more
+     * @throws RequestFailed if the body is invalid
      */
     public static WatchList decode(ByteBuffer body, int max, Supplier<RequestFailed> tooMany) {
         return Json.read(WHAT, body, json -> {
@@ -57,7 +55,8 @@ public record WatchList(Map<String, Optional<String>> topics) {
                 Json.object(WHAT, value, (topic, revision) -> {
                     topics.put(
                             topic,
-                            Optional.ofNullable(Json.text(revision)).filter(text -> text.length() <= MOST_OF_REVISION));
+                            Optional.ofNullable(Json.text(revision))
+                                    .filter(text -> text.length() <= MAX_REVISION_CHARS));
                     if (topics.size() > max) {
                         throw tooMany.get();
                     }

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 class SignaturesTest {
     private static final Credential OPS = new Credential("ak", "sk");
 
-    /** Source of the value: the original's {@code AclSigner}. */
+    /** Source of the value: Apache RocketMQ's {@code AclSigner}. */
     @Test
-    void theSignatureIsTheOriginals() {
+    void signatureMatchesApacheRocketMq() {
         ExtFields signed = Signatures.signed(ExtFields.of("topic", "T"), Command.NO_BODY, OPS);
         assertThat(signed.get("AccessKey")).isEqualTo("ak");
         assertThat(signed.get("Signature")).isEqualTo("vX6jW2Q9g11lvMjNC+gReuZ8fTQ=");
@@ -44,7 +44,7 @@ class SignaturesTest {
     }
 
     @Property(tries = 300)
-    void whateverIsSignedIsKnownAndNoChangeIs(
+    void signatureVerifiesAndAnyChangeBreaksIt(
             @ForAll @Size(max = 6)
                     Map<@StringLength(min = 1, max = 6) @AlphaChars String, @StringLength(max = 9) String> fields,
             @ForAll @Size(max = 40) byte[] content,
@@ -77,7 +77,7 @@ class SignaturesTest {
                 .isFalse();
     }
 
-    /** The original's clients add them when they have signed, its brokers before. */
+    /** Apache RocketMQ's clients add the zone fields after signing, and its brokers before. */
     @Test
     void zoneFieldsMayBeSignedOrNot() {
         ExtFields fields =
@@ -94,14 +94,14 @@ class SignaturesTest {
     }
 
     @Test
-    void whatIsNotSignedIsNot() {
+    void unsignedRequestFailsVerification() {
         assertThat(Signatures.areSigned(ExtFields.EMPTY, Command.NO_BODY, OPS)).isFalse();
         assertThat(Signatures.areSigned(ExtFields.of("AccessKey", "ak"), Command.NO_BODY, OPS))
                 .isFalse();
     }
 
     @Test
-    void aSignatureThatIsThereAlreadyIsReplaced() {
+    void existingSignatureIsReplaced() {
         ExtFields once = Signatures.signed(ExtFields.of("topic", "T"), Command.NO_BODY, new Credential("old", "x"));
         ExtFields twice = Signatures.signed(once, Command.NO_BODY, OPS);
         assertThat(twice.size()).isEqualTo(3);
@@ -109,7 +109,7 @@ class SignaturesTest {
     }
 
     @Test
-    void aSignedRequestIsTheSameRequestAndItsSignature() {
+    void signedRequestOnlyAddsTheSignature() {
         PutKvConfig put = new PutKvConfig("space", "key", "value");
         SignedRequest signed = new SignedRequest(put, OPS);
         assertThat(signed.spec()).isEqualTo(put.spec());
@@ -118,7 +118,7 @@ class SignaturesTest {
     }
 
     @Test
-    void aCredentialShowsNoSecretAndHasBothParts() {
+    void credentialHidesItsSecretAndRequiresBothKeys() {
         assertThat(new Credential("ops", "hush").toString()).isEqualTo("credential[ops]");
         assertThat(new SignedRequest(new PutKvConfig("s", "k", "v"), new Credential("ops", "hush")).toString())
                 .doesNotContain("hush");

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of the bodies about topics, groups and the broker, as the original 5.5.0 writes and reads them. */
+/** The bytes of the bodies about topics, groups and the broker, as Apache RocketMQ 5.5.0 writes and reads them. */
 class AdminBodiesTest {
     private static final String VERSION = "{\"dataVersion\":{\"counter\":3,\"stateVersion\":0,\"timestamp\":8}";
     private static final String TOPIC =
@@ -23,22 +23,22 @@ class AdminBodiesTest {
     private static final TopicConfig CONFIG = new TopicConfig("T", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of());
 
     @Test
-    void allTopicsAsAFileAndAsAnAnswer() {
+    void encodesTopicTableAsFileAndResponse() {
         TopicTable table =
                 new TopicTable(new DataVersion(0, 8, 3), new TreeMap<>(Map.of("T", CONFIG)), new TreeMap<>());
         String start = VERSION + ",\"topicConfigTable\":{\"T\":" + TOPIC + "}}";
 
         assertThat(text(table.encode())).isEqualTo(start + "}");
         assertThat(TopicTable.decode(ByteBuffer.wrap(table.encode()))).isEqualTo(table);
-        GetAllTopicConfig.Answer answer = new GetAllTopicConfig.Answer(7, table);
-        assertThat(answer.toExt().toString()).isEqualTo("{totalTopicNum=7}");
-        assertThat(text(answer.encode()))
+        GetAllTopicConfig.Answer response = new GetAllTopicConfig.Answer(7, table);
+        assertThat(response.toExt().toString()).isEqualTo("{totalTopicNum=7}");
+        assertThat(text(response.encode()))
                 .isEqualTo(start + ",\"mappingDataVersion\":{\"counter\":0,\"stateVersion\":0,\"timestamp\":0},"
                         + "\"topicQueueMappingDetailMap\":{},\"topicQueueMappingInfoMap\":{}}");
     }
 
     @Test
-    void whatANewerBrokerWroteOfATopicIsGivenBack() {
+    void preservesUnknownTopicFields() {
         String file = VERSION + ",\"topicConfigTable\":{\"T\":" + TOPIC + ",\"owner\":{\"a\":[1,null]},\"ttl\":5}}}";
 
         TopicTable table = TopicTable.decode(bytes(file.replace(",\"owner\":{", " , \"owner\" : { ")));
@@ -48,14 +48,14 @@ class AdminBodiesTest {
     }
 
     @Test
-    void aTopicBehindAnotherNameIsDamage() {
+    void rejectsTopicWhoseKeyDiffersFromItsName() {
         assertThatThrownBy(() -> TopicTable.decode(bytes("{\"topicConfigTable\":{\"U\":" + TOPIC + "}}}")))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage("topic table refused: topic[U] has topicName[T]; they must agree");
     }
 
     @Test
-    void aTableWhoseTopicHasDamagedAttributesIsNamed() {
+    void rejectsMalformedTopicAttributes() {
         assertThatThrownBy(() -> TopicTable.decode(
                         bytes("{\"topicConfigTable\":{\"T\":{\"topicName\":\"T\",\"attributes\":7}}}")))
                 .isInstanceOf(RequestFailed.class)
@@ -63,7 +63,7 @@ class AdminBodiesTest {
     }
 
     @Test
-    void whatANewerBrokerWroteOfAGroupIsGivenBack() {
+    void preservesUnknownGroupFields() {
         String file = VERSION
                 + ",\"forbiddenTable\":{\"g\":{\"T\":4}},\"subscriptionGroupTable\":{\"g\":{\"attributes\":{\"a\":\"1\"},"
                 + "\"brokerId\":0,\"consumeBroadcastEnable\":true,\"consumeEnable\":false,\"consumeFromMinEnable\":true,"
@@ -83,14 +83,14 @@ class AdminBodiesTest {
     }
 
     @Test
-    void aNumberThatIsNoneIsNamed() {
+    void rejectsNumberOutOfIntRange() {
         assertThatThrownBy(() -> GroupConfig.decode(bytes("{\"groupName\":\"g\",\"retryMaxTimes\":4294967296}")))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage("subscription group refused: 4294967296 does not fit into 32 bits");
     }
 
     @Test
-    void howFarTheMembersOfAGroupAre() {
+    void encodesConsumerStatus() {
         SortedMap<MessageQueue, Long> queues = new TreeMap<>(Map.of(new MessageQueue("T", "b", 1), 5L));
         String map = "{{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"T\"}:5}";
 
@@ -102,7 +102,7 @@ class AdminBodiesTest {
     }
 
     @Test
-    void theEntriesOfAQueue() {
+    void encodesConsumeQueueEntries() {
         QueryConsumeQueue.Answer plain = new QueryConsumeQueue.Answer(
                 null, null, List.of(new QueryConsumeQueue.Entry(70, 9, -3, false, null)), 8, 2);
         QueryConsumeQueue.Answer full = new QueryConsumeQueue.Answer(
@@ -126,7 +126,7 @@ class AdminBodiesTest {
     }
 
     @Test
-    void smallAnswers() {
+    void encodesSmallResponses() {
         assertThat(text(new GroupForbidden.Answer("g", "T", true).encode()))
                 .isEqualTo("{\"group\":\"g\",\"readable\":true,\"topic\":\"T\"}");
         assertThat(text(new GetBrokerHaStatus.Answer(7).encode()))

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Codes, names, fields and bodies of the requests about topics, groups and the broker, as the original has them. */
+/** Codes, names, fields and bodies of the requests about topics, groups and the broker, as Apache RocketMQ has them. */
 class AdminRequestsTest {
     private static final TopicConfig TOPIC =
             new TopicConfig("T", 4, 3, 6, 0, true, "SINGLE_TAG", Map.of("+message.type", "FIFO", "-a", ""));
@@ -120,7 +120,7 @@ class AdminRequestsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void eachIsOnTheWireAsTheOriginalWritesIt(Request request, int code, String name, String fields, String body) {
+    void wireFormatMatchesApacheRocketMq(Request request, int code, String name, String fields, String body) {
         RequestSpec<?> spec = request.spec();
         assertThat(spec.code()).isEqualTo(code);
         assertThat(spec.name()).isEqualTo(name);
@@ -137,7 +137,7 @@ class AdminRequestsTest {
         "readQueueNums, UPDATE_AND_CREATE_TOPIC: header field readQueueNums is missing; it is mandatory",
         "perm, UPDATE_AND_CREATE_TOPIC: header field perm is missing; it is mandatory"
     })
-    void aTopicNeedsItsFields(String missing, String refusal) {
+    void createTopicRequiresMandatoryFields(String missing, String refusal) {
         ExtFields.Builder fields = ExtFields.builder();
         new CreateTopic(TOPIC, "", null)
                 .toExt()
@@ -153,10 +153,10 @@ class AdminRequestsTest {
             delimiter = '|',
             value = {
                 "+a=1,+a=2 | UPDATE_AND_CREATE_TOPIC refused: attributes names [+a] twice",
-                "a | UPDATE_AND_CREATE_TOPIC refused: attributes has [a]; write +name=value to set one, -name to take it"
-                        + " away, and commas between them"
+                "a | UPDATE_AND_CREATE_TOPIC refused: attributes has [a]; write +name=value to set one, -name to"
+                        + " remove it, and commas between them"
             })
-    void attributesThatSayNothingAreRefused(String attributes, String refusal) {
+    void rejectsMalformedAttributeChanges(String attributes, String refusal) {
         ExtFields.Builder fields = ExtFields.builder();
         new CreateTopic(TOPIC, "", null)
                 .toExt()
@@ -168,7 +168,7 @@ class AdminRequestsTest {
     }
 
     @Test
-    void readersBefore55AskForTheWholeTableWithoutAnyField() {
+    void requestWithoutPagingFieldsMeansWholeTable() {
         assertThat(GetAllTopicConfig.SPEC.decode(Command.request(21, 1, ExtFields.EMPTY, Command.NO_BODY)))
                 .isEqualTo(new GetAllTopicConfig(TablePage.WHOLE));
         assertThat(GetAllGroupConfig.SPEC

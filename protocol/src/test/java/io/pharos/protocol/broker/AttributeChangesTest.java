@@ -16,7 +16,7 @@ class AttributeChangesTest {
     }
 
     @Test
-    void whatIsNotNamedStays() {
+    void keepsAttributesThatAreNotNamed() {
         assertThat(apply(Map.of("type", "A", "old", "x"), Map.of("+type", "B", "policy", "C")))
                 .isEqualTo(Map.of("type", "B", "old", "x", "policy", "C"));
         assertThat(apply(Map.of("type", "A", "old", "x"), Map.of("-old", ""))).isEqualTo(Map.of("type", "A"));
@@ -24,18 +24,20 @@ class AttributeChangesTest {
     }
 
     @Test
-    void whatIsSetAlreadyMayBeSaidAgain() {
+    void allowsRepeatingTheCurrentValue() {
         assertThat(apply(Map.of("old", "x"), Map.of("+old", "x"))).isEqualTo(Map.of("old", "x"));
     }
 
     @Test
-    void whatCannotBeIsNamed() {
-        refused(Map.of("+old", "y"), "attribute[old] refused: this broker has no use for it; it knows [policy, type]");
+    void rejectsInvalidChangesWithTheReason() {
+        refused(
+                Map.of("+old", "y"),
+                "attribute[old] refused: this broker does not support it; it supports [policy, type]");
         refused(Map.of("+type", "Z"), "attribute[type] refused: it cannot be [Z] on this broker, but one of [A, B]");
-        refused(Map.of("-type", ""), "attribute[type] refused: it is not set, so it cannot be taken away");
+        refused(Map.of("-type", ""), "attribute[type] refused: it is not set, so it cannot be removed");
         refused(Map.of("+type", "A", "type", "B"), "attribute[type] refused: it is named twice");
         assertThatThrownBy(() -> AttributeChanges.apply("group[g]", Map.of(), Map.of("a", "b"), Map.of()))
-                .hasMessage("group[g]: attribute[a] refused: this broker has no use for any");
+                .hasMessage("group[g]: attribute[a] refused: this broker supports none");
     }
 
     private static void refused(Map<String, String> changes, String refusal) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of the bodies about clients, as the original 5.5.0 writes them, and what is too much in them. */
+/** The bytes of the bodies about clients, as Apache RocketMQ 5.5.0 writes them, and their size limits. */
 class ClientBodiesTest {
     private static final Subscription TAGS = Subscription.toTags("T", "a||b", 5);
     private static final String TAGS_JSON =
@@ -54,7 +54,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void answersToHeartBeats() {
+    void heartBeatResponses() {
         assertThat(new HeartBeat.Answer(true, false).toExt().toString())
                 .isEqualTo("{IS_SUPPORT_HEART_BEAT_V2=true, IS_SUB_CHANGE=false}");
     }
@@ -66,22 +66,22 @@ class ClientBodiesTest {
         assertThat(text(body.body().array()))
                 .isEqualTo("{\"clientId\":\"c\",\"consumerGroup\":\"g\",\"mqSet\":[{\"brokerName\":\"b\",\"queueId\":1,"
                         + "\"topic\":\"T\"}],\"onlyThisBroker\":false}");
-        LockQueues.Answer answer = new LockQueues.Answer(body.queues());
-        assertThat(text(answer.encode()))
+        LockQueues.Answer response = new LockQueues.Answer(body.queues());
+        assertThat(text(response.encode()))
                 .isEqualTo("{\"lockOKMQSet\":[{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"T\"}]}");
-        assertThat(LockQueues.Answer.decode(ByteBuffer.wrap(answer.encode()))).isEqualTo(answer);
+        assertThat(LockQueues.Answer.decode(ByteBuffer.wrap(response.encode()))).isEqualTo(response);
         assertThat(text(new LockQueues.Answer(new TreeSet<>()).encode())).isEqualTo("{\"lockOKMQSet\":[]}");
     }
 
     @Test
-    void checksOfConfigurations() {
+    void clientConfigChecks() {
         assertThat(text(new CheckClientConfig("c", "g", "n", TAGS).body().array()))
                 .isEqualTo("{\"clientId\":\"c\",\"group\":\"g\",\"namespace\":\"n\",\"subscriptionData\":" + TAGS_JSON
                         + "}");
     }
 
     @Test
-    void listsOfConsumers() {
+    void consumerLists() {
         GetConsumerListByGroup.Answer body = new GetConsumerListByGroup.Answer(List.of("a", "b"));
 
         assertThat(text(body.encode())).isEqualTo("{\"consumerIdList\":[\"a\",\"b\"]}");
@@ -90,7 +90,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void connectionsOfConsumers() {
+    void consumerConnections() {
         ConsumerConnections body = new ConsumerConnections(
                 List.of(CONNECTION),
                 new TreeMap<>(Map.of("T", TAGS)),
@@ -112,7 +112,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void connectionsOfProducers() {
+    void producerConnections() {
         GetProducerConnectionList.Answer odd =
                 new GetProducerConnectionList.Answer(List.of(CONNECTION), List.of("odd"));
         assertThat(text(odd.encode()))
@@ -152,7 +152,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void whatSelectsTheSameIsTheSame() {
+    void comparesSubscriptionsByWhatTheySelect() {
         assertThat(TAGS.selectsAs(Subscription.toTags("T", "b || a", 9))).isTrue();
         assertThat(TAGS.selectsAs(Subscription.toTags("T", "*", 5))).isFalse();
         assertThat(TAGS.selectsAs(Subscription.toTags("U", "a||b", 5))).isFalse();
@@ -166,7 +166,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void membersThatANewerClientAddsAreSkipped() {
+    void skipsUnknownHeartBeatFields() {
         HeartBeatBody body =
                 decode("{\"clientID\":\"c\",\"later\":{\"a\":[1]},\"consumerDataSet\":[{\"groupName\":\"g\","
                         + "\"consumeType\":\"CONSUME_SOMEHOW\",\"new\":7,\"subscriptionDataSet\":[{\"topic\":\"t\",\"x\":1}]}],"
@@ -182,7 +182,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void hostileHeartBeatsAreRefusedByWhatIsTooMuchInThem() {
+    void rejectsHeartBeatsOverTheLimits() {
         assertRefused(
                 "{\"clientID\":\"c\",\"consumerDataSet\":[" + many("{\"groupName\":\"g%d\"}", 1_000_000) + "]}",
                 "a client may name 2000 consumer groups; spread them over several clients");
@@ -207,7 +207,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void hostileSubscriptionsAreRefusedByWhatIsTooMuchInThem() {
+    void rejectsSubscriptionsOverTheLimits() {
         String start = "{\"clientID\":\"c\",\"consumerDataSet\":[{\"groupName\":\"g\",\"subscriptionDataSet\":[";
         assertRefused(
                 start + "{\"topic\":\"t\",\"subString\":\"" + "s".repeat(262_145) + "\"}]}]}",
@@ -238,7 +238,7 @@ class ClientBodiesTest {
     }
 
     @Test
-    void whatIsNoHeartBeatIsRefusedByName() {
+    void rejectsMalformedHeartBeats() {
         assertRefused("{}", "HEART_BEAT refused: it must have a clientID");
         assertRefused("{\"clientID\":\" \"}", "HEART_BEAT refused: it must have a clientID");
         assertRefused("", "HEART_BEAT refused: ");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Codes, names and fields of the requests about clients, as the original's header classes have them. */
+/** Codes, names and fields of the requests about clients, as Apache RocketMQ's header classes have them. */
 class ClientRequestsTest {
 
     static Stream<Arguments> requests() {
@@ -91,7 +91,7 @@ class ClientRequestsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void eachIsOnTheWireAsTheOriginalWritesIt(Request request, int code, String name, String fields) {
+    void wireFormatMatchesApacheRocketMq(Request request, int code, String name, String fields) {
         RequestSpec<?> spec = request.spec();
         assertThat(spec.code()).isEqualTo(code);
         assertThat(spec.name()).isEqualTo(name);
@@ -103,7 +103,7 @@ class ClientRequestsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void whatIsMandatoryIsAskedForByName(Request request, int code, String name, String fields) {
+    void missingMandatoryFieldIsNamed(Request request, int code, String name, String fields) {
         if (fields.startsWith("{consumerGroup") || fields.startsWith("{group") || fields.startsWith("{topic")) {
             String first = fields.substring(1, fields.indexOf('='));
             assertThatThrownBy(() -> request.spec().decode(Command.request(code, 1, ExtFields.EMPTY, Command.NO_BODY)))
@@ -124,27 +124,27 @@ class ClientRequestsTest {
     }
 
     @Test
-    void locksNameQueuesThatThereCanBe() {
-        LockQueues wish = new LockQueues(
+    void lockRejectsOverlongBrokerName() {
+        LockQueues lock = new LockQueues(
                 false, "g", "c", new TreeSet<>(Set.of(new MessageQueue("t", "b".repeat(513), 0))), false);
-        assertThatThrownBy(() -> LockQueues.LOCK.decode(Command.request(41, 1, ExtFields.EMPTY, wish.body())))
+        assertThatThrownBy(() -> LockQueues.LOCK.decode(Command.request(41, 1, ExtFields.EMPTY, lock.body())))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage("message queue refused: brokerName has 513 characters; at most 512 are allowed");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPullBringsNothingLongThatWouldBeKeptWhileItIsHeld(boolean lite) {
+    void pullRejectsBodyAndOverlongSubscription(boolean lite) {
         String name = lite ? "LITE_PULL_MESSAGE" : "PULL_MESSAGE";
-        PullMessage most = pull(lite, "x".repeat(262_144));
-        assertThat(most.spec().decode(Command.request(11, 1, most.toExt(), Command.NO_BODY)))
-                .isEqualTo(most);
-        assertThatThrownBy(() ->
-                        most.spec().decode(Command.request(11, 1, most.toExt(), ByteBuffer.wrap(new byte[15_000_000]))))
+        PullMessage atLimit = pull(lite, "x".repeat(262_144));
+        assertThat(atLimit.spec().decode(Command.request(11, 1, atLimit.toExt(), Command.NO_BODY)))
+                .isEqualTo(atLimit);
+        assertThatThrownBy(() -> atLimit.spec()
+                        .decode(Command.request(11, 1, atLimit.toExt(), ByteBuffer.wrap(new byte[15_000_000]))))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessage(name + " refused: it has a body of 15000000 bytes, and must have none");
-        PullMessage more = pull(lite, "x".repeat(262_145));
-        assertThatThrownBy(() -> more.spec().decode(Command.request(11, 1, more.toExt(), Command.NO_BODY)))
+        PullMessage overLimit = pull(lite, "x".repeat(262_145));
+        assertThatThrownBy(() -> overLimit.spec().decode(Command.request(11, 1, overLimit.toExt(), Command.NO_BODY)))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageStartingWith(name + ": header field subscription is [xxx")
                 .hasMessageEndingWith("it has 262145 characters and may have 262144");

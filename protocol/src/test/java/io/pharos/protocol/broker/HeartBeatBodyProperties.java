@@ -17,27 +17,27 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** Any heartbeat comes back as it was written; any damage is refused in words or read as something else, never worse. */
+/** Every heartbeat survives a round trip. A corrupt one is either decoded or rejected with a remark. */
 @Tag(Tags.SCALED)
 class HeartBeatBodyProperties {
 
     @Property(tries = 300)
-    void whatIsWrittenIsRead(@ForAll("bodies") HeartBeatBody body) {
+    void roundTrips(@ForAll("bodies") HeartBeatBody body) {
         assertThat(HeartBeatBody.decode(ByteBuffer.wrap(body.encode()))).isEqualTo(body);
     }
 
     @Property(tries = 500)
-    void damageIsRefusedInWords(
+    void corruptBodyIsDecodedOrRejected(
             @ForAll("bodies") HeartBeatBody body,
             @ForAll @IntRange(max = 100_000) int at,
             @ForAll byte value,
-            @ForAll boolean cut) {
+            @ForAll boolean truncate) {
         byte[] bytes = body.encode();
-        int place = at % bytes.length;
-        bytes[place] = value;
-        ByteBuffer damaged = ByteBuffer.wrap(bytes, 0, cut ? place : bytes.length);
+        int index = at % bytes.length;
+        bytes[index] = value;
+        ByteBuffer corrupt = ByteBuffer.wrap(bytes, 0, truncate ? index : bytes.length);
         try {
-            assertThat(HeartBeatBody.decode(damaged).clientId()).isNotBlank();
+            assertThat(HeartBeatBody.decode(corrupt).clientId()).isNotBlank();
         } catch (RequestFailed refused) {
             assertThat(refused.remark()).contains(" refused: ");
         }

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of the bodies about offsets, as the original 5.5.0 writes them. */
+/** The bytes of the bodies about offsets, as Apache RocketMQ 5.5.0 writes them. */
 class OffsetBodiesTest {
     private static final MessageQueue QUEUE = new MessageQueue("T\u00e9\"/<", "b", 1);
     private static final String KEY = "{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"T\u00e9\\\"/<\"}";
 
     @Test
-    void queuesAreKeysAsTheyAre() {
+    void queueKeysAreWrittenAsObjects() {
         ResetOffsets body = new ResetOffsets(
                 new TreeMap<>(Map.of(QUEUE, Long.MAX_VALUE, new MessageQueue("T\u00e9\"/<", "b", 0), 7L)));
 
@@ -29,13 +29,13 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void nothingIsAnEmptyMap() {
+    void encodesEmptyMaps() {
         assertThat(text(new ResetOffsets(new TreeMap<>()).encode())).isEqualTo("{\"offsetTable\":{}}");
         assertThat(text(new CorrectionOffsets(new TreeMap<>()).encode())).isEqualTo("{\"correctionOffsets\":{}}");
     }
 
     @Test
-    void theProgressOfAGroup() {
+    void encodesConsumeStats() {
         ConsumeStats body =
                 new ConsumeStats(new TreeMap<>(Map.of(QUEUE, new ConsumeStats.Progress(5, 2, 4, 9))), 1.0E-5);
 
@@ -48,7 +48,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void theProgressOfAllGroups() {
+    void encodesBrokerConsumeStats() {
         ConsumeStats stats = new ConsumeStats(new TreeMap<>(Map.of(QUEUE, new ConsumeStats.Progress(5, 2, 4, 9))), 0.0);
         BrokerConsumeStats body = new BrokerConsumeStats(
                 new TreeMap<>(Map.of("g", List.of(stats, stats), "h", List.of())), "1.2.3.4:1", 6, 4);
@@ -60,7 +60,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void theEndsOfQueues() {
+    void encodesTopicStats() {
         TopicStats body = new TopicStats(new TreeMap<>(Map.of(QUEUE, new TopicStats.Ends(1, 2, 3))), 0.5);
 
         assertThat(text(body.encode()))
@@ -70,7 +70,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void spansOfTime() {
+    void encodesConsumeTimeSpans() {
         ConsumeTimeSpans body = new ConsumeTimeSpans(List.of(new ConsumeTimeSpans.Span(QUEUE, -1, 2, 3, 4)));
 
         assertThat(text(body.encode()))
@@ -80,7 +80,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void whatWasCounted() {
+    void encodesBrokerStats() {
         BrokerStats body = new BrokerStats(
                 new BrokerStats.Item(1, 2.5, 3), new BrokerStats.Item(4, 5, 6), new BrokerStats.Item(7, 8, 9));
 
@@ -93,7 +93,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void numbersAreBareKeysAndReadersTakeQuotedOnesToo() {
+    void numericKeysAreWrittenUnquotedAndReadInBothForms() {
         CorrectionOffsets body = new CorrectionOffsets(new TreeMap<>(Map.of(0, 12L, 1, 9L)));
 
         assertThat(text(body.encode())).isEqualTo("{\"correctionOffsets\":{0:12,1:9}}");
@@ -102,7 +102,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void allOffsetsHaveTheOriginalsShapeAndResetsAQuotedOneThatStockReadersCanSkip() {
+    void consumerOffsetsUseApacheFormatWithQuotedResetKeys() {
         ConsumerOffsets plain = new ConsumerOffsets(
                 new DataVersion(0, 8, 3), new TreeMap<>(Map.of("T@G", new TreeMap<>(Map.of(0, 12L)))), new TreeMap<>());
         ConsumerOffsets body = new ConsumerOffsets(
@@ -120,7 +120,7 @@ class OffsetBodiesTest {
     }
 
     @Test
-    void aBodyThatIsNoneIsRefusedByName() {
+    void rejectsMalformedBodiesByName() {
         assertThatThrownBy(() -> ConsumerOffsets.decode(bytes("{\"offsetTable\":{\"T@G\":{\"zero\":12}}}")))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageContaining("consumer offsets refused: [zero]");

@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** Bodies about offsets come back whatever their names are, and any bytes give a body or a refusal. */
+/** Offset bodies survive a round trip with any names, and any input is either decoded or rejected. */
 @Tag(Tags.SCALED)
 class OffsetBodyProperties {
     private static final List<Function<ByteBuffer, Object>> DECODERS = List.of(
@@ -32,7 +32,7 @@ class OffsetBodyProperties {
             ConsumerOffsets::decode);
 
     @Property(tries = 300)
-    void resetsComeBack(@ForAll("queues") List<MessageQueue> queues, @ForAll long offset) {
+    void resetOffsetsRoundTrip(@ForAll("queues") List<MessageQueue> queues, @ForAll long offset) {
         SortedMap<MessageQueue, Long> map = new TreeMap<>();
         queues.forEach(queue -> map.put(queue, offset));
         ResetOffsets body = new ResetOffsets(map);
@@ -41,7 +41,7 @@ class OffsetBodyProperties {
     }
 
     @Property(tries = 300)
-    void progressComesBack(
+    void consumeStatsRoundTrip(
             @ForAll("queues") List<MessageQueue> queues,
             @ForAll("names") String group,
             @ForAll long offset,
@@ -57,14 +57,15 @@ class OffsetBodyProperties {
     }
 
     @Property(tries = 300)
-    void offsetsComeBack(@ForAll("tables") SortedMap<String, SortedMap<Integer, Long>> table, @ForAll long counter) {
+    void consumerOffsetsRoundTrip(
+            @ForAll("tables") SortedMap<String, SortedMap<Integer, Long>> table, @ForAll long counter) {
         ConsumerOffsets body = new ConsumerOffsets(new DataVersion(1, 2, counter), table, table);
 
         assertThat(ConsumerOffsets.decode(ByteBuffer.wrap(body.encode()))).isEqualTo(body);
     }
 
     @Property(tries = 1000)
-    void anyTextGivesABodyOrARefusal(@ForAll("almostBodies") String text) {
+    void anyTextIsDecodedOrRejected(@ForAll("almostBodies") String text) {
         for (Function<ByteBuffer, Object> decoder : DECODERS) {
             try {
                 assertThat(decoder.apply(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))))

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Codes, names and fields of the requests about offsets and queues, as the original's header classes have them. */
+/** Codes, names and fields of the requests about offsets and queues, as Apache RocketMQ's header classes have them. */
 class OffsetRequestsTest {
 
     static Stream<Arguments> requests() {
@@ -103,7 +103,7 @@ class OffsetRequestsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void aRequestHasItsCodeNameAndFieldsAndComesBack(Request request, int code, String name, String fields) {
+    void wireFormatIsPinnedAndRoundTrips(Request request, int code, String name, String fields) {
         RequestSpec<?> spec = request.spec();
 
         assertThat(spec.code()).isEqualTo(code);
@@ -115,7 +115,7 @@ class OffsetRequestsTest {
     }
 
     @Test
-    void whatIsNotSaidHasTheOriginalsDefaults() {
+    void absentFieldsGetApacheRocketMqDefaults() {
         ExtFields queue =
                 ExtFields.builder().put("topic", "t").put("queueId", 1).build();
 
@@ -149,7 +149,7 @@ class OffsetRequestsTest {
 
     @ParameterizedTest
     @MethodSource("impossible")
-    void anImpossibleFieldIsRefusedByName(RequestSpec<?> spec, String field, String value, String rule) {
+    void invalidFieldIsRejectedByName(RequestSpec<?> spec, String field, String value, String rule) {
         ExtFields.Builder fields = ExtFields.builder();
         for (String name : List.of(
                 "consumerGroup", "group", "topic", "queueId", "commitOffset", "timestamp", "srcGroup", "destGroup")) {

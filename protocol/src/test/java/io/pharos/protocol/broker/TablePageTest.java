@@ -22,31 +22,31 @@ class TablePageTest {
     }
 
     @Test
-    void whoAsksForNoPageGetsTheWholeTable() {
+    void requestWithoutPagingGetsTheWholeTable() {
         assertThat(TablePage.WHOLE.of(table(9), NOW)).isEqualTo(table(9));
     }
 
     @Test
-    void aPageBeginsWhereTheReaderIs() {
+    void pageStartsAtTheRequestedIndex() {
         assertThat(new TablePage(3, 2, NOW).of(table(9), NOW)).containsOnlyKeys("d", "e");
         assertThat(new TablePage(9, 2, NOW).of(table(9), NOW)).isEmpty();
         assertThat(new TablePage(0, Integer.MAX_VALUE, null).of(table(9), NOW)).hasSize(9);
     }
 
     @Test
-    void aTableThatHasChangedBeginsAnew() {
+    void changedTableRestartsFromTheBeginning() {
         assertThat(new TablePage(3, 2, BEFORE).of(table(9), NOW)).containsOnlyKeys("a", "b");
         assertThat(new TablePage(3, 2, null).of(table(9), NOW)).containsOnlyKeys("a", "b");
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "7, 2", "7, 3", "7, 6", "8, 3", "12, 4", "26, 5"})
-    void aStockReaderMissesNoEntry(int size, int most) {
+    void apacheClientMissesNoEntry(int size, int pageSize) {
         SortedMap<String, Integer> read = new TreeMap<>();
         DataVersion version = null;
-        // The rule by which readers of 5.5.0 stop.
+        // The stop condition of 5.5.0 clients.
         do {
-            read.putAll(new TablePage(read.size(), most, version).of(table(size), NOW));
+            read.putAll(new TablePage(read.size(), pageSize, version).of(table(size), NOW));
             version = NOW;
         } while (read.size() < size - 1);
 

@@ -17,7 +17,7 @@ class DecisionListTest {
             "{\"cluster\":\"c\",\"brokerName\":\"a\",\"stamp\":\"5-1-n1\",\"fenced\":true,\"since\":5,\"address\":\"h:1\"}";
 
     @Test
-    void theBodyIsAsDescribed() {
+    void bodyFormatIsPinned() {
         Decision stopped = new Decision(
                 new FenceKey("t", "c", "a"),
                 new Stamp(5, 1, "n1"),
@@ -41,7 +41,7 @@ class DecisionListTest {
     }
 
     @Test
-    void membersThatAreUnknownAreIgnored() {
+    void unknownFieldsAreIgnored() {
         String body = "{\"later\":[{}],\"decisions\":[" + GOOD.replace("{", "{\"more\":{\"x\":[1]},") + "]}";
 
         assertThat(decode(body).decisions()).hasSize(1);
@@ -73,7 +73,7 @@ class DecisionListTest {
                 "\"h:1\" | \"h\\u0000\" | must not have control characters",
                 "\"h:1\" | \"h:1\",\"reason\":\"a\\nb\" | must not have control characters",
             })
-    void oneBadDecisionRefusesAll(String good, String bad, String why) {
+    void oneInvalidDecisionRejectsTheList(String good, String bad, String why) {
         String broken = GOOD.replace(good, bad);
         assertThat(broken).isNotEqualTo(GOOD);
 
@@ -86,12 +86,12 @@ class DecisionListTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "[]", "7", "{\"decisions\":{}}", "{\"decisions\":[7]}", "{\"decisions\":[", "{}{}", "\0"})
-    void whatIsNoListIsRefused(String body) {
+    void rejectsMalformedBodies(String body) {
         assertThatThrownBy(() -> decode(body)).isInstanceOf(RequestFailed.class);
     }
 
     @Test
-    void twoDecisionsOfOneKeyAndOverlongTextsAreRefused() {
+    void rejectsDuplicateKeysAndOverlongTexts() {
         assertThatThrownBy(() -> decode("{\"decisions\":[" + GOOD + "," + GOOD + "]}"))
                 .hasMessageContaining("two decisions about broker[a] of cluster[c]");
         String reason = "\"since\":5,\"reason\":\"" + "r".repeat(257) + "\"";

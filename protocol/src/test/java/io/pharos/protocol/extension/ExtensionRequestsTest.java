@@ -59,8 +59,7 @@ class ExtensionRequestsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void codesNamesAndFieldsAreAsDescribedAndReadAsWritten(Request request, int code, String name, String fields)
-            throws Exception {
+    void wireFormatIsPinnedAndRoundTrips(Request request, int code, String name, String fields) throws Exception {
         RequestSpec<?> spec = request.spec();
         assertThat(spec.code()).isEqualTo(code);
         assertThat(spec.name()).isEqualTo(name);
@@ -75,7 +74,7 @@ class ExtensionRequestsTest {
     }
 
     @Test
-    void requestsAndAnswersKeepToTheirParts() {
+    void requestAndResponseCodesStayInTheirRanges() {
         assertThat(ExtensionRequests.ALL).allMatch(spec -> spec.code() >= 31_000 && spec.code() < 31_090);
         assertThat(ExtensionCodes.ROUTE_UNCHANGED).isBetween(31_090, 31_099);
         assertThat(WatchRoutes.of(new WatchList(Map.of("t", Optional.empty()))).acceptStandardJsonOnly())

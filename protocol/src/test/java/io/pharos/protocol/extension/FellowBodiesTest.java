@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The bodies that name servers exchange, and what they tell operators of each other. */
+/** The bodies that peer name servers exchange, and the peer report for operators. */
 class FellowBodiesTest {
     private static final SeenBroker A = new SeenBroker("c", "a", 0, "h:1");
     private static final SeenBroker B = new SeenBroker("c", "b", -1, "[::1]:2");
     private static final String A_TEXT = "{\"cluster\":\"c\",\"brokerName\":\"a\",\"brokerId\":0,\"address\":\"h:1\"}";
 
     @Test
-    void newsAreAsDescribed() {
+    void peerStateFormatIsPinned() {
         Decision lifted = new Decision(
                 FenceKey.topic("t"), new Stamp(8, 0, "n1"), false, 9, new Decision.By("h:1", null), "", null);
         FellowNews news = new FellowNews("n1", 10, List.of(lifted), List.of(A));
@@ -28,9 +28,9 @@ class FellowBodiesTest {
     }
 
     @Test
-    void brokersThatAreTooManyToNameAreLeftOut() {
-        FellowNews silent = new FellowNews("n1", 10, List.of(), null);
-        assertThat(FellowNews.decode(ByteBuffer.wrap(silent.encode()))).isEqualTo(silent);
+    void brokerListIsOptionalAndLimited() {
+        FellowNews withoutBrokers = new FellowNews("n1", 10, List.of(), null);
+        assertThat(FellowNews.decode(ByteBuffer.wrap(withoutBrokers.encode()))).isEqualTo(withoutBrokers);
 
         List<SeenBroker> many = IntStream.rangeClosed(0, FellowNews.MAX_BROKERS)
                 .mapToObj(i -> new SeenBroker("c", "b" + i, 0, "h:1"))
@@ -41,7 +41,7 @@ class FellowBodiesTest {
     }
 
     @Test
-    void reportsAreAsDescribed() {
+    void peerReportFormatIsPinned() {
         FellowReport report = new FellowReport(List.of(
                 new FellowReport.Entry("n2:1", "answering", 5L, List.of(A), List.of(B)),
                 new FellowReport.Entry("n3:1", "unasked", null, List.of(), List.of())));

@@ -19,27 +19,27 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** Any explanation comes back, and any bytes are an explanation or a refusal. */
+/** Every explanation survives a round trip, and any input is either decoded or rejected. */
 @Tag(Tags.SCALED)
 class RouteExplanationProperties {
     @Property(tries = 200)
-    void explanationsComeBack(@ForAll("explanations") RouteExplanation explanation) {
+    void explanationsRoundTrip(@ForAll("explanations") RouteExplanation explanation) {
         assertThat(RouteExplanation.decode(ByteBuffer.wrap(explanation.encode())))
                 .isEqualTo(explanation);
     }
 
     @Property(tries = 300)
-    void damagedExplanationsGiveAValueOrARefusal(
+    void corruptExplanationIsDecodedOrRejected(
             @ForAll("explanations") RouteExplanation explanation,
-            @ForAll("damage") List<Integer> damage,
-            @ForAll boolean cut) {
-        byte[] damaged = explanation.encode();
-        for (int where : damage) {
-            damaged[Math.floorMod(where >> 8, damaged.length)] = (byte) where;
+            @ForAll("corruptions") List<Integer> corruptions,
+            @ForAll boolean truncate) {
+        byte[] corrupt = explanation.encode();
+        for (int where : corruptions) {
+            corrupt[Math.floorMod(where >> 8, corrupt.length)] = (byte) where;
         }
-        int length = cut ? damaged.length / 2 : damaged.length;
+        int length = truncate ? corrupt.length / 2 : corrupt.length;
         try {
-            RouteExplanation read = RouteExplanation.decode(ByteBuffer.wrap(damaged, 0, length));
+            RouteExplanation read = RouteExplanation.decode(ByteBuffer.wrap(corrupt, 0, length));
             assertThat(RouteExplanation.decode(ByteBuffer.wrap(read.encode()))).isEqualTo(read);
         } catch (RequestFailed refused) {
             assertThat(refused.remark()).contains(" refused: ").hasSizeLessThan(1_000);
@@ -47,13 +47,13 @@ class RouteExplanationProperties {
     }
 
     @Provide
-    Arbitrary<List<Integer>> damage() {
+    Arbitrary<List<Integer>> corruptions() {
         return Arbitraries.integers().list().ofMinSize(1).ofMaxSize(4);
     }
 
     @Provide
     Arbitrary<RouteExplanation> explanations() {
-        Arbitrary<ExplainRoute> questions = Combinators.combine(text(), text().injectNull(0.3), text().injectNull(0.3))
+        Arbitrary<ExplainRoute> requests = Combinators.combine(text(), text().injectNull(0.3), text().injectNull(0.3))
                 .as(ExplainRoute::new);
         Arbitrary<Outcome> outcomes = Combinators.combine(
                         text(), Arbitraries.integers(), text().injectNull(0.3), text())
@@ -61,7 +61,7 @@ class RouteExplanationProperties {
         Arbitrary<Left> left =
                 Combinators.combine(text(), text(), text(), Arbitraries.longs()).as(Left::new);
         return Combinators.combine(
-                        questions,
+                        requests,
                         Arbitraries.longs(),
                         outcomes,
                         text(),

@@ -16,7 +16,7 @@ class RouteExplanationTest {
             FenceKey.broker("c", "a"), new Stamp(8, 0, "n1"), true, 9, new Decision.By("h:1", null), "drain", null);
 
     @Test
-    void theBodyIsAsDescribed() {
+    void bodyFormatIsPinned() {
         RouteExplanation explanation = new RouteExplanation(
                 new ExplainRoute("t", "10.0.0.1:5", "z"),
                 10,
@@ -58,7 +58,7 @@ class RouteExplanationTest {
     }
 
     @Test
-    void whatIsMissingOrUnknownIsNoError() {
+    void toleratesMissingAndUnknownFields() {
         RouteExplanation empty = decode("{\"later\":[{}]}");
 
         assertThat(empty)
@@ -96,7 +96,7 @@ class RouteExplanationTest {
                 "{\"brokers\":[{\"members\":7}]}",
                 "{\"brokers\":[{\"writesStoppedBy\":\"x\"}]}",
             })
-    void whatIsNoExplanationIsRefused(String body) {
+    void rejectsMalformedBodies(String body) {
         assertThatThrownBy(() -> decode(body)).isInstanceOf(RequestFailed.class).hasMessageContaining(" refused: ");
     }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RouteRevisionTest {
 
     @Test
-    void aTextIsReadAsItWasWritten() {
+    void textRoundTrips() {
         for (String text : List.of("a1-0", "a1-42", "a1-42-u", "z-999999999999999999-uz1f", "a1-1-x-y")) {
             assertThat(RouteRevision.parse(text))
                     .isNotNull()
@@ -19,14 +19,14 @@ class RouteRevisionTest {
     }
 
     @Test
-    void whatIsNoRevisionIsNotRead() {
+    void malformedTextParsesAsNull() {
         for (String text : List.of("", "-", "a", "a-", "-1", "a--1", "a-x", "a-1x", "a-+1", "a-9999999999999999999")) {
             assertThat(RouteRevision.parse(text)).as(text).isNull();
         }
     }
 
     @Test
-    void numbersOfOneRunAreComparedAndRunsAreNot() {
+    void onlyRevisionsOfOneRunAreCompared() {
         RouteRevision five = new RouteRevision("a", 5, "");
 
         assertThat(five.isOutdatedBy(new RouteRevision("a", 5, ""))).isTrue();

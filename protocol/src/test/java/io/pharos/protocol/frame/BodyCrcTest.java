@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class BodyCrcTest {
     @Test
-    void theChecksumIsThatOfTheBytesWithoutItsSign() {
+    void checksumIsCrc32WithoutSignBit() {
         assertThat(BodyCrc.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)))).isEqualTo(0xcbf43926 & Integer.MAX_VALUE);
         assertThat(BodyCrc.of(ByteBuffer.allocate(0))).isZero();
     }

@@ -18,8 +18,7 @@ import net.jqwik.api.Tag;
 class FrameCodecProperties {
 
     @Property(tries = 2000)
-    void whatIsWrittenIsReadAgain(@ForAll("commands") Command command, @ForAll SerializeType type)
-            throws MalformedFrame {
+    void roundTrips(@ForAll("commands") Command command, @ForAll SerializeType type) throws MalformedFrame {
         byte[] frame = FrameCodec.encode(command, type);
 
         Command read = FrameCodec.decode(ByteBuffer.wrap(frame, 4, frame.length - 4));
@@ -33,18 +32,18 @@ class FrameCodecProperties {
     }
 
     @Property(tries = 5000)
-    void aDamagedFrameGivesACommandOrMalformedFrame(
+    void corruptFrameGivesACommandOrMalformedFrame(
             @ForAll("commands") Command command,
             @ForAll SerializeType type,
             @ForAll int position,
             @ForAll byte value,
-            @ForAll int cut) {
+            @ForAll int length) {
         byte[] frame = FrameCodec.encode(command, type);
-        byte[] damaged = Arrays.copyOfRange(frame, 4, frame.length);
-        damaged[Math.floorMod(position, damaged.length)] = value;
+        byte[] corrupt = Arrays.copyOfRange(frame, 4, frame.length);
+        corrupt[Math.floorMod(position, corrupt.length)] = value;
 
-        decodeOrMalformed(damaged);
-        decodeOrMalformed(Arrays.copyOf(damaged, Math.floorMod(cut, damaged.length + 1)));
+        decodeOrMalformed(corrupt);
+        decodeOrMalformed(Arrays.copyOf(corrupt, Math.floorMod(length, corrupt.length + 1)));
     }
 
     private static void decodeOrMalformed(byte[] bytes) {

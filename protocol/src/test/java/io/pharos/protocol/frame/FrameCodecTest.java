@@ -16,7 +16,7 @@ class FrameCodecTest {
             + "00000000" + "00000000" + "0000000c" + "0005" + "746f706963" + "00000001" + "54";
 
     @Test
-    void binaryRouteQueryHasTheBytesOfTheOriginal() throws MalformedFrame {
+    void binaryRouteQueryMatchesApacheRocketMq() throws MalformedFrame {
         Command query = Command.request(105, 7, ExtFields.of("topic", "T"), Command.NO_BODY);
 
         byte[] frame = FrameCodec.encode(query, SerializeType.ROCKETMQ);
@@ -26,10 +26,10 @@ class FrameCodecTest {
     }
 
     @Test
-    void jsonAnswerHasTheMembersOfTheOriginalInItsOrder() {
-        Command answer = Command.response(42, Reply.failed(17, "no \"T\"\n"));
+    void jsonResponseHasApacheRocketMqFieldOrder() {
+        Command response = Command.response(42, Reply.failed(17, "no \"T\"\n"));
 
-        byte[] frame = FrameCodec.encode(answer, SerializeType.JSON);
+        byte[] frame = FrameCodec.encode(response, SerializeType.JSON);
 
         assertThat(new String(frame, 8, frame.length - 8, StandardCharsets.UTF_8))
                 .isEqualTo("{\"code\":17,\"flag\":1,\"language\":\"JAVA\",\"opaque\":42,\"remark\":\"no \\\"T\\\"\\n\","
@@ -37,7 +37,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void jsonHeaderIsReadAsLenientlyAsTheOriginalDoes() throws MalformedFrame {
+    void jsonHeaderIsReadAsLenientlyAsInApacheRocketMq() throws MalformedFrame {
         Command command = decodeJson("{\"code\":\"105\",\"language\":9,\"opaque\":-3,\"unknown\":{\"a\":[1,{}]},"
                 + "\"extFields\":{\"a\":true,\"b\":12,\"c\":null,\"d\":\"x\"},version:513}");
 
@@ -76,7 +76,7 @@ class FrameCodecTest {
                 "{} {}",
                 "{\"code\":1}]"
             })
-    void whatIsNoHeaderIsMalformed(String header) {
+    void invalidJsonHeaderIsMalformed(String header) {
         assertThatThrownBy(() -> decodeJson(header)).isInstanceOf(MalformedFrame.class);
     }
 
@@ -87,12 +87,12 @@ class FrameCodecTest {
         assertThatThrownBy(() -> decodeJson(deep)).isInstanceOf(MalformedFrame.class);
     }
 
-    /** What is read before anybody asks who sends it must not take many times its length. */
+    /** A header is decoded before authentication, so it must not need many times its size in memory. */
     @Test
-    void headersThatAreLongerThanAnyPeersAreMalformed() throws MalformedFrame {
-        String usual = "\"a\":\"b\"";
-        assertThat(decodeJson(fields(usual, 1_000)).ext().size()).isEqualTo(1_000);
-        assertMalformed(fields(usual, 1_001), "header of more than 1000 fields");
+    void oversizedHeadersAreMalformed() throws MalformedFrame {
+        String field = "\"a\":\"b\"";
+        assertThat(decodeJson(fields(field, 1_000)).ext().size()).isEqualTo(1_000);
+        assertMalformed(fields(field, 1_001), "header of more than 1000 fields");
         assertMalformed(fields("\"a\": 1", 1_001), "header of more than 1000 fields");
         String longText = "{\"remark\":\"" + "x".repeat(1 << 20) + "\"}";
         assertMalformed(longText, "header of 1048589 bytes; at most 1048576 are read");
@@ -106,7 +106,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void anAnswerMayNameEachMessageOfALargeBatch() {
+    void responseMayListEveryMessageOfALargeBatch() {
         String ids = "0123456789ABCDEF0123456789ABCDEF,".repeat(40_000);
         ExtFields ext = ExtFields.builder().put("msgId", ids).build();
         byte[] frame = FrameCodec.encode(Command.request(1, 1, ext, Command.NO_BODY), SerializeType.JSON);
@@ -147,7 +147,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void lastOfRepeatedFieldsCounts() throws MalformedFrame {
+    void lastOfRepeatedFieldsWins() throws MalformedFrame {
         Command command = decodeJson("{\"extFields\":{\"a\":\"1\",\"a\":\"2\"}}");
 
         assertThat(command.ext().get("a")).isEqualTo("2");
@@ -177,7 +177,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void halfSurrogateInARemarkIsStillAnAnswer() throws MalformedFrame {
+    void unpairedSurrogateInARemarkIsReplaced() throws MalformedFrame {
         Command command = Command.response(1, Reply.failed(1, "a\ud800b"));
 
         assertThat(decode(FrameCodec.encode(command, SerializeType.JSON)).remark())

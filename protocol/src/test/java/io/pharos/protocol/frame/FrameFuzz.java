@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Coverage-guided: any bytes behind a length field give a command that can be written again, or MalformedFrame. The
+ * Coverage-guided: any bytes after a length field give a command that can be written again, or MalformedFrame. The
  * build fuzzes for seconds, {@code ./verify --soak fuzz} for minutes.
  *
  * <p>No method here has a record in its signature: it would be loaded before it is instrumented, and break.
@@ -23,7 +23,7 @@ class FrameFuzz {
             return;
         }
         if (bytes[0] == SerializeType.JSON.code()) {
-            LibraryReading.assertSame(command, bytes);
+            ReferenceHeaderParser.assertSame(command, bytes);
         }
         for (SerializeType type : SerializeType.values()) {
             byte[] again = FrameCodec.encode(command, type);

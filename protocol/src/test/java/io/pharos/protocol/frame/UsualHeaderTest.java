@@ -17,23 +17,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag(Tags.SCALED)
 class UsualHeaderTest {
-    private static final String STOCK =
+    private static final String APACHE_HEADER =
             "{\"code\":105,\"extFields\":{\"acceptStandardJsonOnly\":\"true\",\"topic\":\"T\"},\"flag\":0,\"language\":\"JAVA\",\"opaque\":-17,\"remark\":\"a"
                     + " b\",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":513}";
 
     @Test
-    void whatStockPeersWriteIsRead() throws MalformedFrame {
+    void decodesApacheRocketMqHeaders() throws MalformedFrame {
         ExtFields fields = ExtFields.builder()
                 .put("acceptStandardJsonOnly", "true")
                 .put("topic", "T")
                 .build();
-        assertThat(decode(STOCK))
+        assertThat(decode(APACHE_HEADER))
                 .isEqualTo(new Command(105, Language.JAVA, 513, -17, 0, "a b", fields, Command.NO_BODY));
         assertThat(decode("{\"code\":0,\"extFields\":{}}").ext()).isSameAs(ExtFields.EMPTY);
     }
 
     @Test
-    void thePropertiesOfAMessageAreRead() throws MalformedFrame {
+    void decodesMessageProperties() throws MalformedFrame {
         assertThat(decode("{\"code\":310,\"extFields\":{\"i\":\"KEYS\\u0001a b\\u0002WAIT\\u0001true\\u0002\"}}")
                         .ext()
                         .get("i"))
@@ -72,29 +72,31 @@ class UsualHeaderTest {
                 "{\"extFields\":{\"a\":\"b\"",
                 "{\"extFields\":null}"
             })
-    void whatIsNotUsualIsLeftToTheLibrary(String header) throws MalformedFrame {
-        assertThat(UsualHeader.decode(header.getBytes(UTF_8), Command.NO_BODY)).isNull();
+    void otherHeadersFallBackToTheFullParser(String header) throws MalformedFrame {
+        assertThat(JsonHeaderFastPath.decode(header.getBytes(UTF_8), Command.NO_BODY))
+                .isNull();
     }
 
     @Test
-    void noPartOfAHeaderIsOne() throws MalformedFrame {
-        for (int length = 0; length < STOCK.length(); length++) {
-            assertThat(UsualHeader.decode(STOCK.substring(0, length).getBytes(UTF_8), Command.NO_BODY))
+    void truncatedHeaderFallsBack() throws MalformedFrame {
+        for (int length = 0; length < APACHE_HEADER.length(); length++) {
+            assertThat(JsonHeaderFastPath.decode(
+                            APACHE_HEADER.substring(0, length).getBytes(UTF_8), Command.NO_BODY))
                     .as("%s characters", length)
                     .isNull();
         }
     }
 
     @Property(tries = 20_000)
-    void whateverItReadsTheLibraryReadsTheSame(@ForAll("pieces") String header) throws MalformedFrame {
+    void agreesWithTheFullParser(@ForAll("pieces") String header) throws MalformedFrame {
         byte[] bytes = header.getBytes(UTF_8);
-        Command usual = UsualHeader.decode(bytes, Command.NO_BODY);
-        if (usual != null) {
-            assertThat(JsonHeader.decode(bytes, Command.NO_BODY)).isEqualTo(usual);
+        Command fast = JsonHeaderFastPath.decode(bytes, Command.NO_BODY);
+        if (fast != null) {
+            assertThat(JsonHeader.decode(bytes, Command.NO_BODY)).isEqualTo(fast);
         }
     }
 
-    /** Headers of the usual parts, in any order and number, now and then with one that is not usual. */
+    /** Headers of supported fields in any order and number, occasionally with an unsupported one. */
     @Provide
     Arbitrary<String> pieces() {
         Arbitrary<String> member = Arbitraries.frequencyOf(
@@ -124,10 +126,10 @@ class UsualHeaderTest {
     }
 
     private static Command decode(String header) throws MalformedFrame {
-        Command usual = UsualHeader.decode(header.getBytes(UTF_8), Command.NO_BODY);
-        if (usual == null) {
+        Command fast = JsonHeaderFastPath.decode(header.getBytes(UTF_8), Command.NO_BODY);
+        if (fast == null) {
             throw new AssertionError("left to the library: " + header);
         }
-        return usual;
+        return fast;
     }
 }

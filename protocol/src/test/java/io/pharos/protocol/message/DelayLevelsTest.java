@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DelayLevelsTest {
     @Test
-    void theOriginalsLevelsAreTheDefault() {
+    void defaultLevelsMatchApacheRocketMq() {
         assertThat(DelayLevels.DEFAULT.count()).isEqualTo(18);
         assertThat(DelayLevels.DEFAULT.delay(1)).isEqualTo(Duration.ofSeconds(1));
         assertThat(DelayLevels.DEFAULT.delay(3)).isEqualTo(Duration.ofSeconds(10));
@@ -19,7 +19,7 @@ class DelayLevelsTest {
     }
 
     @Test
-    void aMessageNamesItsLevelAndAHigherOneCountsAsTheHighest() {
+    void levelAboveTheHighestCountsAsTheHighest() {
         DelayLevels levels = DelayLevels.parse(" 2s  1D ");
         assertThat(levels.of("")).isZero();
         assertThat(levels.of("DELAY\u00010\u0002")).isZero();
@@ -30,7 +30,7 @@ class DelayLevelsTest {
     }
 
     @Test
-    void onlyWhatIsInTheTopicOfDelaysWaits() {
+    void onlyMessagesInTheDelayTopicWait() {
         assertThat(DelayLevels.DEFAULT.waitingMillis("T", "DELAY\u00012\u0002")).isNegative();
         assertThat(DelayLevels.DEFAULT.waitingMillis(DelayLevels.TOPIC, "DELAY\u00012\u0002"))
                 .isEqualTo(5_000);
@@ -39,7 +39,7 @@ class DelayLevelsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1s 5", "s", "-1s", "1.5s", "1w", "1s,5s"})
-    void whatIsNoListOfLevelsIsNamed(String text) {
+    void rejectsMalformedLevels(String text) {
         assertThatThrownBy(() -> DelayLevels.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("is no delay");

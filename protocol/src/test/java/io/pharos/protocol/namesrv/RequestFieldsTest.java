@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Codes, names and fields of each request, as the original's header classes have them. */
+/** Codes, names and fields of each request, as Apache RocketMQ's header classes have them. */
 class RequestFieldsTest {
     private static final ByteBuffer BODY = ByteBuffer.wrap(new byte[] {1, 2, 3}).asReadOnlyBuffer();
 
@@ -95,7 +95,7 @@ class RequestFieldsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void codeNameAndFieldsAreThoseOfTheOriginal(Request request, int code, String name, String fields) {
+    void codeNameAndFieldsMatchApacheRocketMq(Request request, int code, String name, String fields) {
         assertThat(request.spec().code()).isEqualTo(code);
         assertThat(request.spec().name()).isEqualTo(name);
         assertThat(request.toExt()).hasToString(fields);
@@ -110,7 +110,7 @@ class RequestFieldsTest {
     }
 
     @Test
-    void aNameServerAnswersEachRequestButTheOneItSends() {
+    void listsEveryRequestThatANameServerHandles() {
         assertThat(NameServerRequests.ALL)
                 .extracting(RequestSpec::code)
                 .containsExactly(

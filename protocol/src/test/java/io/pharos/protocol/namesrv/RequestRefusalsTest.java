@@ -22,7 +22,7 @@ class RequestRefusalsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"brokerName", "brokerAddr", "clusterName", "brokerId"})
-    void registrationWithoutAMandatoryFieldIsRefusedByItsName(String field) {
+    void registrationWithoutAMandatoryFieldIsRejected(String field) {
         ExtFields without = with(REGISTRATION.toExt(), field, null);
         assertThatThrownBy(() -> decode(RegisterBroker.SPEC, without))
                 .isInstanceOf(RequestFailed.class)
@@ -41,7 +41,7 @@ class RequestRefusalsTest {
         "bodyCrc32, 2147483648",
         "brokerName, ' '"
     })
-    void registrationWithAnImpossibleFieldIsRefusedByItsNameAndValue(String field, String value) {
+    void registrationWithAnInvalidFieldIsRejected(String field, String value) {
         ExtFields fields = with(REGISTRATION.toExt(), field, value);
         assertThatThrownBy(() -> decode(RegisterBroker.SPEC, fields))
                 .isInstanceOf(RequestFailed.class)
@@ -56,7 +56,7 @@ class RequestRefusalsTest {
     }
 
     @Test
-    void refusalOfATimeoutNamesTheRange() {
+    void invalidTimeoutRemarkNamesTheRange() {
         ExtFields tooShort = with(REGISTRATION.toExt(), "heartbeatTimeoutMillis", "999");
         assertThatThrownBy(() -> decode(RegisterBroker.SPEC, tooShort))
                 .hasMessage("REGISTER_BROKER: header field heartbeatTimeoutMillis is [999]; it must be from 1000 to"
@@ -64,7 +64,7 @@ class RequestRefusalsTest {
     }
 
     @Test
-    void whatABrokerBefore5LeavesOutIsReadAsNotSaid() {
+    void fieldsThatBrokersBefore5OmitAreOptional() {
         ExtFields fields = ExtFields.builder()
                 .put("brokerName", "b")
                 .put("brokerAddr", "h:1")
@@ -76,11 +76,11 @@ class RequestRefusalsTest {
     }
 
     @Test
-    void actingMasterTurnedOffDiffersFromNotSaid() {
+    void disabledActingMasterDiffersFromAbsent() {
         ExtFields off = with(REGISTRATION.toExt(), "enableActingMaster", "FALSE");
         assertThat(decode(RegisterBroker.SPEC, off).enableActingMaster()).isFalse();
-        ExtFields notSaid = with(REGISTRATION.toExt(), "enableActingMaster", null);
-        assertThat(decode(RegisterBroker.SPEC, notSaid).enableActingMaster()).isNull();
+        ExtFields absent = with(REGISTRATION.toExt(), "enableActingMaster", null);
+        assertThat(decode(RegisterBroker.SPEC, absent).enableActingMaster()).isNull();
     }
 
     @Test
@@ -97,7 +97,7 @@ class RequestRefusalsTest {
     }
 
     @Test
-    void aValueMayBeEmptyButMustBeThere() {
+    void kvValueMayBeEmptyButNotAbsent() {
         ExtFields empty = new PutKvConfig("n", "k", "").toExt();
         assertThat(decode(PutKvConfig.SPEC, empty).value()).isEmpty();
         assertThatThrownBy(() -> decode(PutKvConfig.SPEC, with(empty, "value", null)))
@@ -108,13 +108,13 @@ class RequestRefusalsTest {
     @Test
     void eachRequestWithAMandatoryFieldRefusesAHeaderWithoutFields() {
         assertThat(NameServerRequests.ALL.stream()
-                        .filter(RequestRefusalsTest::refusesNoFields)
+                        .filter(RequestRefusalsTest::rejectsEmptyHeader)
                         .map(RequestSpec::code))
                 .containsExactly(100, 101, 102, 103, 104, 105, 205, 216, 217, 219, 224, 322, 327, 901, 904);
     }
 
     @Test
-    void answersReadWhatTheyWrite() {
+    void responseHeadersRoundTrip() {
         RegisterBroker.Answer slave = new RegisterBroker.Answer("h:2", "h:1");
         assertThat(slave.toExt()).hasToString("{haServerAddr=h:2, masterAddr=h:1}");
         assertThat(RegisterBroker.Answer.from(slave.toExt())).isEqualTo(slave);
@@ -134,7 +134,7 @@ class RequestRefusalsTest {
         assertThat(GetKvConfig.Answer.from(ExtFields.of("value", "v")).value()).isEqualTo("v");
     }
 
-    private static boolean refusesNoFields(RequestSpec<?> spec) {
+    private static boolean rejectsEmptyHeader(RequestSpec<?> spec) {
         try {
             decode(spec, ExtFields.EMPTY);
             return false;

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** Any request survives the wire, and any header gives a request or a refusal. */
+/** Every request survives a round trip, and any header is either decoded or rejected. */
 @Tag(Tags.SCALED)
 class RequestRoundTripTest {
     private static final List<String> FIELDS = List.of(

@@ -18,20 +18,20 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** Round trips of every body, and decoders that give a value or a refusal for any bytes. */
+/** Every body survives a round trip, and any input is either decoded or rejected. */
 @Tag(Tags.SCALED)
 class BodyProperties {
     private static final int LATEST = 500;
 
     @Property(tries = 150)
-    void plainRegistrationsComeBack(@ForAll("registrations") Registration registration, @ForAll long millis) {
+    void plainRegistrationsRoundTrip(@ForAll("registrations") Registration registration, @ForAll long millis) {
         ByteBuffer body = ByteBuffer.wrap(RegistrationCodec.encodePlain(registration, millis));
         assertThat(RegistrationCodec.decode(LATEST, false, body)).isEqualTo(registration);
         assertThat(body.position()).isZero();
     }
 
     @Property(tries = 150)
-    void deflatedRegistrationsComeBackButForFlagAndOrder(
+    void deflatedRegistrationsRoundTripExceptFlagAndOrder(
             @ForAll("registrations") Registration registration, @ForAll boolean compressed) {
         byte[] body = RegistrationCodec.encodeDeflated(registration, true);
         assertThat(RegistrationCodec.decode(LATEST, compressed, ByteBuffer.wrap(body)))
@@ -39,25 +39,25 @@ class BodyProperties {
     }
 
     @Property(tries = 100)
-    void legacyRegistrationsComeBackWithoutMappingsAndFilters(@ForAll("registrations") Registration registration) {
+    void legacyRegistrationsRoundTripWithoutMappingsAndFilters(@ForAll("registrations") Registration registration) {
         byte[] body = RegistrationCodec.encodeLegacy(registration);
         assertThat(RegistrationCodec.decode(0, true, ByteBuffer.wrap(body)))
                 .isEqualTo(new Registration(registration.dataVersion(), registration.topics(), Map.of(), null));
     }
 
     @Property(tries = 150)
-    void routesComeBackInBothDialects(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
+    void routesRoundTripInBothDialects(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
         assertThat(RouteCodec.decode(ByteBuffer.wrap(RouteCodec.encode(route, dialect))))
                 .isEqualTo(route);
     }
 
     @Property(tries = 100)
-    void clustersComeBackInBothDialects(@ForAll("clusters") ClusterInfo info, @ForAll JsonDialect dialect) {
+    void clustersRoundTripInBothDialects(@ForAll("clusters") ClusterInfo info, @ForAll JsonDialect dialect) {
         assertThat(ClusterInfo.decode(ByteBuffer.wrap(info.encode(dialect)))).isEqualTo(info);
     }
 
     @Property(tries = 100)
-    void smallBodiesComeBack(
+    void smallBodiesRoundTrip(
             @ForAll("brokers") BrokerData broker,
             @ForAll("versions") DataVersion version,
             @ForAll("registrations") Registration registration,
@@ -76,18 +76,19 @@ class BodyProperties {
     }
 
     @Property(tries = 300)
-    void damagedBodiesGiveAValueOrARefusal(
-            @ForAll("bodies") byte[] body, @ForAll("damage") List<Integer> damage, @ForAll boolean cut) {
-        byte[] damaged = body.clone();
-        for (int where : damage) {
-            damaged[Math.floorMod(where >> 8, damaged.length)] = (byte) where;
+    void corruptBodiesAreDecodedOrRejected(
+            @ForAll("bodies") byte[] body, @ForAll("corruptions") List<Integer> corruptions, @ForAll boolean truncate) {
+        byte[] corrupt = body.clone();
+        for (int where : corruptions) {
+            corrupt[Math.floorMod(where >> 8, corrupt.length)] = (byte) where;
         }
-        int length = cut && !damage.isEmpty() ? Math.floorMod(damage.get(0), damaged.length) : damaged.length;
-        decodersAreTotal(damaged, length);
+        int length =
+                truncate && !corruptions.isEmpty() ? Math.floorMod(corruptions.get(0), corrupt.length) : corrupt.length;
+        decodersAreTotal(corrupt, length);
     }
 
     @Property(tries = 200)
-    void randomBytesGiveAValueOrARefusal(@ForAll byte[] body) {
+    void randomBytesAreDecodedOrRejected(@ForAll byte[] body) {
         decodersAreTotal(body, body.length);
     }
 
@@ -148,7 +149,7 @@ class BodyProperties {
     }
 
     @Provide
-    Arbitrary<List<Integer>> damage() {
+    Arbitrary<List<Integer>> corruptions() {
         return Arbitraries.integers().list().ofMaxSize(4);
     }
 

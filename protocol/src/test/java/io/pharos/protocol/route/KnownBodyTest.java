@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.SCALED)
 class KnownBodyTest {
     @Property(tries = 200)
-    void onlyTheStampOfTheMappingVersionMayDiffer(
+    void onlyTheMappingTimestampMayDiffer(
             @ForAll("registrations") Registration registration,
             @ForAll @LongRange(min = 1_000_000_000_000L, max = 9_999_999_999_999L) long first,
             @ForAll @LongRange(min = 1_000_000_000_000L, max = 9_999_999_999_999L) long second) {
@@ -36,7 +36,7 @@ class KnownBodyTest {
     }
 
     @Property(tries = 500)
-    void bytesThatCountAsTheSameDecodeToTheSame(
+    void matchingBodiesDecodeEqually(
             @ForAll("registrations") Registration registration, @ForAll int where, @ForAll byte value) {
         byte[] body = RegistrationCodec.encodePlain(registration, 1_700_000_000_000L);
         KnownBody kept = known(body);
@@ -49,7 +49,7 @@ class KnownBodyTest {
     }
 
     @Test
-    void aDigitAnywhereElseMakesADifference() {
+    void otherDigitsMustMatch() {
         String body = new String(RegistrationCodec.encodePlain(Bodies.small(), 1_700_000_000_000L), UTF_8);
         KnownBody kept = known(body.getBytes(UTF_8));
         assertThat(kept.sameContent(bytes(body.replace("\"perm\":6", "\"perm\":4"))))
@@ -60,7 +60,7 @@ class KnownBodyTest {
     }
 
     @Test
-    void aStampThatIsNoDigitMakesADifference() {
+    void nonDigitInTheTimestampIsADifference() {
         String body = new String(RegistrationCodec.encodePlain(Bodies.small(), 1_700_000_000_777L), UTF_8);
         KnownBody kept = known(body.getBytes(UTF_8));
         assertThat(kept.sameContent(bytes(body.replace("1700000000777", "170000000077}"))))
@@ -69,9 +69,9 @@ class KnownBodyTest {
                 .isTrue();
     }
 
-    /** Each digit that differs takes a comparison of its own. */
+    /** The length is limited because each differing digit costs one comparison. */
     @Test
-    void aStampThatIsLongerThanAnyBrokersCountsByteByByte() {
+    void overlongTimestampIsComparedExactly() {
         assertThat(known(stamp("1".repeat(200))).sameContent(ByteBuffer.wrap(stamp("2".repeat(200)))))
                 .isTrue();
         assertThat(known(stamp("1".repeat(300))).sameContent(ByteBuffer.wrap(stamp("2".repeat(300)))))
@@ -81,7 +81,7 @@ class KnownBodyTest {
     }
 
     @Test
-    void theStampAnywhereElseCounts() {
+    void mappingVersionOutsideTheWrapperIsComparedExactly() {
         String twice = "{\"mappingDataVersion\":{\"counter\":1,\"stateVersion\":0,\"timestamp\":1},"
                 + "\"a\":{\"mappingDataVersion\":{\"counter\":1,\"stateVersion\":0,\"timestamp\":1}}}";
         KnownBody kept = known(twice.getBytes(UTF_8));
@@ -99,7 +99,7 @@ class KnownBodyTest {
     }
 
     @Test
-    void aTopicNamedLikeTheStampIsNoStamp() {
+    void topicNamedMappingDataVersionIsComparedExactly() {
         Map<String, TopicConfig> topics = Map.of(
                 "mappingDataVersion", new TopicConfig("mappingDataVersion", 8, 8, 6, 0, false, "SINGLE_TAG", Map.of()));
         Registration registration = new Registration(DataVersion.NONE, topics, Map.of(), List.of());
@@ -112,7 +112,7 @@ class KnownBodyTest {
     }
 
     @Test
-    void bodiesInOtherEncodingsAreKnownByteByByte() {
+    void otherEncodingsAreComparedExactly() {
         String body = new String(RegistrationCodec.encodePlain(Bodies.small(), 1_700_000_000_000L), UTF_8);
         for (byte[] bytes : List.of(
                 body.getBytes(UTF_16BE),

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"Orders", "%RETRY%group", "a|b", "A_b-9", "TBW102"})
-    void usualTopicsAreFine(String topic) {
+    void acceptsCommonTopicNames(String topic) {
         assertThat(Names.topicProblem(topic)).isNull();
     }
 
@@ -36,7 +36,7 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"broker-a", "host.example.com", "DefaultCluster", "my broker", "\u5317\u4eac", "a:1"})
-    void whatABrokerMayBeCalledIsFineEverywhere(String name) {
+    void brokerNamesAreValidAsClusterAndTopicNames(String name) {
         assertThat(Names.brokerNameProblem(name)).isNull();
         assertThat(Names.clusterNameProblem(name)).isNull();
         assertThat(Names.registeredTopicProblem("rmq_sys_SYNC_BROKER_MEMBER_" + name))
@@ -61,7 +61,7 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1:10911", "host:1", "host:65535", "[::1]:9876", "fe80::1:9876", "my_host.local:80"})
-    void addressesAreFine(String address) {
+    void acceptsValidAddresses(String address) {
         assertThat(Names.addressProblem(address)).isNull();
     }
 

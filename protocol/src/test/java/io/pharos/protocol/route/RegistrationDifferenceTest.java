@@ -24,51 +24,52 @@ import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A body that is read by its differences from another is read as it would be alone. */
+/** Incremental decoding gives the same result as a full parse. */
 @Tag(Tags.SCALED)
 class RegistrationDifferenceTest {
     private static final int LATEST = 500;
 
     @Property(tries = 300)
-    void anyBodyIsReadTheSameWhateverIsKnown(
+    void resultDoesNotDependOnThePreviousBody(
             @ForAll("registrations") Registration known, @ForAll("registrations") Registration next) {
-        same(RegistrationCodec.encodePlain(known, 1), RegistrationCodec.encodePlain(next, 2));
+        assertMatchesFullParse(RegistrationCodec.encodePlain(known, 1), RegistrationCodec.encodePlain(next, 2));
     }
 
     @Property(tries = 300)
-    void changedTablesAreReadTheSame(
+    void editedTablesMatchTheFullParse(
             @ForAll("registrations") Registration known, @ForAll("edits") List<Integer> edits) {
         List<TopicConfig> topics = new ArrayList<>(known.topics().values());
         for (int edit : edits) {
             apply(edit, topics);
         }
-        same(RegistrationCodec.encodePlain(known, 1), RegistrationCodec.encodePlain(with(known, topics), 2));
+        assertMatchesFullParse(
+                RegistrationCodec.encodePlain(known, 1), RegistrationCodec.encodePlain(with(known, topics), 2));
     }
 
     @Property(tries = 1000)
-    void damagedBodiesAreReadOrRefusedTheSame(
-            @ForAll("registrations") Registration known, @ForAll("edits") List<Integer> damage) {
+    void corruptBodiesMatchTheFullParse(
+            @ForAll("registrations") Registration known, @ForAll("edits") List<Integer> corruptions) {
         byte[] body = RegistrationCodec.encodePlain(known, 1);
         byte[] next = body.clone();
-        for (int where : damage) {
+        for (int where : corruptions) {
             next[Math.floorMod(where >> 8, next.length)] = (byte) where;
         }
-        same(body, next);
+        assertMatchesFullParse(body, next);
     }
 
     @Property(tries = 300)
-    void bodiesWithSomethingRepeatedOrCutOutAreReadTheSame(
+    void bodiesWithRepeatedOrRemovedBytesMatchTheFullParse(
             @ForAll("registrations") Registration known, @ForAll int one, @ForAll int other, @ForAll boolean twice) {
         String body = new String(RegistrationCodec.encodePlain(known, 1), UTF_8);
         int from = Math.floorMod(Math.min(one, other), body.length());
         int to = from + Math.floorMod(Math.max(one, other), body.length() - from + 1);
         String next =
                 body.substring(0, from) + (twice ? body.substring(from, to).repeat(2) : "") + body.substring(to);
-        same(body.getBytes(UTF_8), next.getBytes(UTF_8));
+        assertMatchesFullParse(body.getBytes(UTF_8), next.getBytes(UTF_8));
     }
 
     @Test
-    void whatIsKnownIsNotReadAgain() {
+    void unchangedTopicsAreNotParsedAgain() {
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         List<TopicConfig> topics = numbered(500);
         KnownBody known = decode(decoder, topics, null).body();
@@ -90,7 +91,7 @@ class RegistrationDifferenceTest {
     }
 
     @Property(tries = 100)
-    void aTableIsCutTheSameWhateverIsKnown(@ForAll("edits") List<Integer> edits) {
+    void runBoundariesDoNotDependOnThePreviousBody(@ForAll("edits") List<Integer> edits) {
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         List<TopicConfig> topics = numbered(300);
         KnownBody known = decode(decoder, topics, null).body();
@@ -103,7 +104,7 @@ class RegistrationDifferenceTest {
     }
 
     @Test
-    void aTableThatGrowsAtItsEndIsNotCutIntoCrumbs() {
+    void appendingTopicsDoesNotFragmentRuns() {
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         KnownBody known = decode(decoder, numbered(1), null).body();
         for (int size = 2; size < 400; size++) {
@@ -115,7 +116,7 @@ class RegistrationDifferenceTest {
     }
 
     @Test
-    void namesThatNeverEndARunMakeNoEndlessOne() {
+    void runLengthIsBounded() {
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         List<TopicConfig> topics = numbered(20_000);
         Set<String> ends = new HashSet<>();
@@ -127,7 +128,7 @@ class RegistrationDifferenceTest {
     }
 
     @Test
-    void aFirstTopicThatLeftAndATopicThatBecameTheFirstAreSeen() {
+    void detectsAChangeOfTheFirstTopic() {
         List<TopicConfig> topics = List.of(topic("a", 1), topic("b", 1), topic("c", 1));
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         KnownBody known = decode(decoder, topics, null).body();
@@ -197,7 +198,7 @@ class RegistrationDifferenceTest {
         }
     }
 
-    private static void same(byte[] knownBody, byte[] next) {
+    private static void assertMatchesFullParse(byte[] knownBody, byte[] next) {
         RegistrationDecoder decoder = new RegistrationDecoder(UnaryOperator.identity());
         KnownBody known =
                 decoder.decode(LATEST, false, ByteBuffer.wrap(knownBody), null).body();

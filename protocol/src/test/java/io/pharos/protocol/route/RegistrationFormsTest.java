@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistrationFormsTest {
     private static final int LATEST = 500;
-    private static final String STOCK = "{\"filterServerList\":[\"10.0.0.9:1\"],\"topicConfigSerializeWrapper\":{"
+    private static final String APACHE_BODY = "{\"filterServerList\":[\"10.0.0.9:1\"],\"topicConfigSerializeWrapper\":{"
             + "\"dataVersion\":{\"counter\":5,\"stateVersion\":0,\"timestamp\":1700000000000},"
             + "\"mappingDataVersion\":{\"counter\":0,\"stateVersion\":0,\"timestamp\":1700000000123},"
             + "\"topicConfigTable\":{\"Orders\":{\"attributes\":{\"message.type\":\"NORMAL\"},\"order\":false,\"perm\":6,"
@@ -30,7 +30,7 @@ class RegistrationFormsTest {
             + "\"topicQueueMappingInfoMap\":{\"St\":{\"bname\":\"broker-a\",\"currIdMap\":{0:0,1:1},\"dirty\":false,"
             + "\"epoch\":1700000000000,\"scope\":\"__global__\",\"topic\":\"St\",\"totalQueues\":2}}}}";
 
-    /** Some MiB on the wire, and some hundred in memory. */
+    /** Such a body has a few MiB on the wire, but hundreds of MiB in memory. */
     @Test
     void aDeflatedBodyOfMillionsOfTopicsIsRefused() throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -49,12 +49,12 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void aSmallHeapTakesSmallerRegistrations() {
-        assertThat(PartCount.most(256L << 20)).isEqualTo(134_217);
-        assertThat(PartCount.most(64L << 30)).isEqualTo(500_000);
+    void smallHeapLowersThePartLimit() {
+        assertThat(PartCount.maxParts(256L << 20)).isEqualTo(134_217);
+        assertThat(PartCount.maxParts(64L << 30)).isEqualTo(500_000);
     }
 
-    /** Whole or in many pieces, as a list may come again. */
+    /** The limit also covers a list that is split over repeated fields. */
     @Test
     void bodiesOfMillionsOfFilterServersOrMappedQueuesAreRefused() {
         String list = "\"filterServerList\":[" + "1,".repeat(500) + "1]";
@@ -72,15 +72,15 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void theStockFormIsReadAndWritten() {
-        assertThat(decode(STOCK)).isEqualTo(Bodies.small());
+    void apacheRocketMqFormatRoundTrips() {
+        assertThat(decode(APACHE_BODY)).isEqualTo(Bodies.small());
         assertThat(new String(RegistrationCodec.encodePlain(Bodies.small(), 1_700_000_000_123L), UTF_8))
-                .isEqualTo(STOCK);
+                .isEqualTo(APACHE_BODY);
     }
 
     @Test
     void aDirectBufferInTheMiddleIsReadWithoutBeingMoved() {
-        byte[] json = STOCK.getBytes(UTF_8);
+        byte[] json = APACHE_BODY.getBytes(UTF_8);
         ByteBuffer body = ByteBuffer.allocateDirect(json.length + 7);
         body.put(3, json).position(3).limit(3 + json.length);
         assertThat(RegistrationCodec.decode(LATEST, false, body)).isEqualTo(Bodies.small());
@@ -93,7 +93,7 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void missingMembersHaveTheDefaultsOfTheOriginal() {
+    void missingFieldsGetApacheRocketMqDefaults() {
         assertThat(decode(wrapper("\"topicConfigTable\":{\"T\":{\"topicName\":\"T\"}}")))
                 .isEqualTo(new Registration(
                         DataVersion.NONE,
@@ -114,7 +114,7 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void anOldPeersTableIsReadAndLeavesTheFilterServers() {
+    void legacyTableIsReadWithoutFilterServers() {
         String table =
                 "{\"dataVersion\":{\"counter\":2,\"timestamp\":3},\"topicConfigTable\":{\"T\":{\"topicName\":\"T\"}}}";
         Registration registration = RegistrationCodec.decode(36, true, ByteBuffer.wrap(table.getBytes(UTF_8)));
@@ -137,11 +137,11 @@ class RegistrationFormsTest {
                 "{'topicConfigSerializeWrapper':[]}; an object is expected",
                 "{'filterServerList':7}; a list is expected",
                 "[]; an object is expected",
-                "{} {}; more follows behind its end",
+                "{} {}; unexpected content after its end",
                 "null; it is null",
                 "{'topicConfigSerializeWrapper':; it cannot be read"
             })
-    void whatIsWrongIsNamed(String body, String why) {
+    void remarkNamesTheError(String body, String why) {
         assertThatThrownBy(() -> decode(body.replace('\'', '"')))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageStartingWith("registration body refused: ")
@@ -157,21 +157,21 @@ class RegistrationFormsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aDeflatedBodyIsReadWhateverTheFlagSays(boolean compressed) {
+    void deflatedBodyIsReadRegardlessOfTheFlag(boolean compressed) {
         ByteBuffer body = ByteBuffer.wrap(RegistrationCodec.encodeDeflated(Bodies.small(), true));
         assertThat(RegistrationCodec.decode(LATEST, compressed, body)).isEqualTo(Bodies.small());
     }
 
     @Test
-    void aBodyThatEndsTooEarlyIsRefusedWhereverItEnds() {
-        for (int length = 1; length < STOCK.length(); length++) {
-            String body = STOCK.substring(0, length);
+    void truncatedBodyIsRejectedAtAnyLength() {
+        for (int length = 1; length < APACHE_BODY.length(); length++) {
+            String body = APACHE_BODY.substring(0, length);
             assertThatThrownBy(() -> decode(body)).as(body).isInstanceOf(RequestFailed.class);
         }
     }
 
     @Test
-    void aDeflatedBodyIsKnownByItsFirstByteAndMayLackMappings() {
+    void deflatedBodyIsDetectedByItsFirstByteAndMayLackMappings() {
         byte[] body = RegistrationCodec.encodeDeflated(Bodies.small(), false);
         Registration read = RegistrationCodec.decode(LATEST, false, ByteBuffer.wrap(body));
         assertThat(read.topics()).isEqualTo(Bodies.small().topics());
@@ -180,7 +180,7 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void aDeflatedTopicWithoutItsPartsIsNamed() throws IOException {
+    void incompleteDeflatedTopicIsNamed() throws IOException {
         byte[] body = deflated(out -> {
             out.write(new byte[] {0, 0, 0, 2, '{', '}', 0, 0, 0, 1, 0, 0, 0, 5});
             out.write("T 8 8".getBytes(UTF_8));
@@ -209,9 +209,9 @@ class RegistrationFormsTest {
     }
 
     @Test
-    void aBlockThatNeverComesCostsNothingAndAHugeOneIsRefused() throws IOException {
-        byte[] promise = deflated(out -> out.write(new byte[] {0, 0x40, 0, 0, 1}));
-        assertThatThrownBy(() -> RegistrationCodec.decode(LATEST, true, ByteBuffer.wrap(promise)))
+    void truncatedAndOversizedBlocksAreRejected() throws IOException {
+        byte[] truncated = deflated(out -> out.write(new byte[] {0, 0x40, 0, 0, 1}));
+        assertThatThrownBy(() -> RegistrationCodec.decode(LATEST, true, ByteBuffer.wrap(truncated)))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageEndingWith("it ends too early");
         byte[] huge = deflated(out -> out.write(new byte[] {0x7f, -1, -1, -1, 1}));

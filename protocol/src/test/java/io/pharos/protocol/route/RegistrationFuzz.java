@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Coverage-guided: any body in any form gives a registration that survives writing and reading in the forms that carry
- * all of it, or a refusal; and the same, whether or not the body before it is known. The build fuzzes for seconds,
- * {@code ./verify --soak fuzz} for minutes.
+ * Coverage-guided fuzzing. Any body in any format is either rejected, or decodes to a registration that survives a
+ * round trip in the formats that carry all of it. The result does not depend on whether the previous body is known. The
+ * build fuzzes for seconds, {@code ./verify --soak fuzz} for minutes.
  */
 @Tag(Tags.SCALED)
 class RegistrationFuzz {

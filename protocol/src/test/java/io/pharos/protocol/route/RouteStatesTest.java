@@ -25,7 +25,7 @@ class RouteStatesTest {
             null);
 
     @Test
-    void statesAreWrittenAsDescribed() {
+    void bodyFormatIsPinned() {
         byte[] body = RouteStates.encode(List.of(
                 RouteStates.encodeOne(
                         "orders",
@@ -50,7 +50,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void unknownMembersAreSkippedAndAnEmptyListIsOne() {
+    void skipsUnknownFieldsAndAcceptsAnEmptyList() {
         assertThat(RouteStates.decode(body("{\"more\":[1],\"routes\":[]}"))).isEmpty();
         assertThat(RouteStates.decode(
                         body("{\"routes\":[{\"new\":{},\"topic\":\"t\",\"revision\":\"r\",\"state\":\"Absent\"}]}")))
@@ -58,7 +58,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void whatIsNoStateIsRefused() {
+    void rejectsInvalidStates() {
         for (String one : List.of(
                 "{}",
                 "{\"topic\":\"t\",\"revision\":\"r\"}",
@@ -74,7 +74,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void whatIsNoListIsRefusedByTheNameOfItsBody() {
+    void nonListValueIsRejectedWithTheBodyName() {
         assertThatThrownBy(() -> RouteStates.decode(body("{\"routes\":7}")))
                 .hasMessage("route states refused: a list is expected, found VALUE_NUMBER_INT");
         assertThatThrownBy(() -> TopicList.decode(body("{\"topicList\":7}")))
@@ -84,7 +84,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void watchListsAreReadAsWritten() {
+    void watchListsRoundTrip() {
         Map<String, Optional<String>> topics = new LinkedHashMap<>();
         topics.put("orders", Optional.of("r-1"));
         topics.put("bills", Optional.empty());
@@ -98,7 +98,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void aRevisionThatNoNameServerGivesCountsAsNone() {
+    void overlongRevisionIsIgnored() {
         String longest = "r".repeat(64);
         assertThat(decode("{\"topics\":{\"a\":\"" + longest + "\",\"b\":\"" + longest + "r\"}}", 2)
                         .topics())
@@ -106,7 +106,7 @@ class RouteStatesTest {
     }
 
     @Test
-    void aListThatIsTooLongIsRefusedBeforeItsEnd() {
+    void overlongListIsRejectedBeforeItIsFullyParsed() {
         assertThatThrownBy(() -> decode("{\"topics\":{\"a\":null,\"b\":null,\"c\":nonsense", 1))
                 .hasMessage("too many");
     }

@@ -26,7 +26,7 @@ public record Acl(String user, List<AclEntry> entries) {
     /**
      * The user that a subject names.
      *
-     * @throws RequestFailed 29 if it has another form
+     * @throws io.pharos.protocol.frame.RequestFailed 29 if it has another form
      */
     public static String userOf(String subject) {
         if (!subject.regionMatches(true, 0, SUBJECT, 0, SUBJECT.length()) || subject.length() == SUBJECT.length()) {

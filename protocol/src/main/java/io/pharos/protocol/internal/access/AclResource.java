@@ -3,7 +3,8 @@ package io.pharos.protocol.internal.access;
 import io.pharos.protocol.frame.Quoted;
 
 /**
- * One resource, or all whose names have a prefix: {@code Topic:orders}, {@code Topic:shop-*}, {@code Group:*} or {@code *}.
+ * One resource, or all whose names have a prefix: {@code Topic:orders}, {@code Topic:shop-*}, {@code Group:*} or
+ * {@code *}.
  *
  * @param name without the star of a prefix
  */

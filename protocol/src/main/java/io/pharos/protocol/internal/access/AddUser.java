@@ -6,8 +6,8 @@ import io.pharos.protocol.json.Json;
 import java.nio.ByteBuffer;
 
 /**
- * ADD_USER (31101): creates a user and its entries in one change. The body is a {@link UserDetails} with a password or with
- * sealed secrets. If the user exists, nothing changes, and the response has the field {@link #EXISTS}.
+ * ADD_USER (31101): creates a user and its entries in one change. The body is a {@link UserDetails} with a password or
+ * with sealed secrets. If the user exists, nothing changes, and the response has the field {@link #EXISTS}.
  */
 public record AddUser(UserDetails details) implements Request {
     public static final RequestSpec<AddUser> SPEC = new RequestSpec<>(

@@ -21,7 +21,7 @@ final class Bodies {
     private Bodies() {}
 
     /**
-     * Reads a body. The refusal never quotes the parser, whose message could show a secret.
+     * Decodes a body. The error never quotes the parser, whose message could show a secret.
      *
      * @throws RequestFailed 29
      */

@@ -6,8 +6,9 @@ import io.pharos.protocol.internal.replication.RelayRequest;
 import java.nio.ByteBuffer;
 
 /**
- * FORWARD_REQUEST (31110): a broker passes the request of a gRPC client, with the client's address, to another group. The
- * body is that of a {@link RelayRequest}, whose replica id has no meaning here. The response is that of the inner request.
+ * FORWARD_REQUEST (31110): a broker passes the request of a gRPC client, with the client's address, to another group.
+ * The body is that of a {@link RelayRequest}, whose replica id has no meaning here. The response is that of the inner
+ * request.
  */
 public record ForwardRequest(RelayRequest envelope) implements Request {
     public static final RequestSpec<ForwardRequest> SPEC = new RequestSpec<>(

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * AUTH_CREATE_ACL (3006) and AUTH_UPDATE_ACL (3007), which act alike: each entry replaces the user's entry for its policy
- * and resource. The body is an {@link Acl}, whose subject wins over the header's.
+ * AUTH_CREATE_ACL (3006) and AUTH_UPDATE_ACL (3007), which act alike: each entry replaces the user's entry for its
+ * policy and resource. The body is an {@link Acl}, whose subject wins over the header's.
  */
 public record PutAcl(boolean update, Acl acl) implements Request {
     public static final RequestSpec<PutAcl> CREATE =

@@ -12,12 +12,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user with its entries, in the extension requests. The JSON has the members of {@link UserInfo} and the {@code policies} of
- * {@link Acl}. A response never has the password.
+ * A user with its entries, in the extension requests. The JSON has the members of {@link UserInfo} and the
+ * {@code policies} of {@link Acl}. A response never has the password.
  *
  * @param source where the broker has the user from: {@link #STORED}, or a configuration key
  * @param previousSecretUntil when the secret before a rotation ends, in milliseconds since 1970; 0 if there is none
- * @param secretCheck {@code KEY:VALUE}. With the same key, equal values mean equal secrets. Only for a super user, and null if the broker has no key
+ * @param secretCheck {@code KEY:VALUE}. With the same key, equal values mean equal secrets. Only for a super user, and
+ *     null if the broker has no key
  * @param sealedSecrets the secrets, encrypted for brokers that have the same key; null unless they were asked for
  */
 public record UserDetails(

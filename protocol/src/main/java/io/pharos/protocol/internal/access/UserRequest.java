@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * AUTH_CREATE_USER (3001), AUTH_UPDATE_USER (3002), AUTH_DELETE_USER (3003), AUTH_GET_USER (3004) and AUTH_LIST_USER (3005).
- * A query responds with {@link UserInfo}, and without a body if it finds nothing.
+ * AUTH_CREATE_USER (3001), AUTH_UPDATE_USER (3002), AUTH_DELETE_USER (3003), AUTH_GET_USER (3004) and AUTH_LIST_USER
+ * (3005). A query responds with {@link UserInfo}, and without a body if it finds nothing.
  *
  * @param name of the user; for a list, a part of the names
  * @param body the {@link UserInfo} to create, or with the fields to update
@@ -21,7 +21,7 @@ public record UserRequest(Kind kind, String name, ByteBuffer body) implements Re
     public static final RequestSpec<UserRequest> GET = spec(3004, Kind.GET);
     public static final RequestSpec<UserRequest> LIST = spec(3005, Kind.LIST);
 
-    /** What is asked. */
+    /** The operation. */
     public enum Kind {
         CREATE,
         UPDATE,

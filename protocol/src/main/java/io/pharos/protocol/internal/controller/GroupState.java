@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The controller's state of one broker group. Immutable.
  *
- * @param created tells the group from one of the same name in a controller that lost its state
+ * @param created distinguishes the group from one of the same name in a controller that lost its state
  * @param version grows with each change
  * @param masterId {@link #NO_MASTER} if there is none
  * @param minInSync the sync state set never shrinks below this

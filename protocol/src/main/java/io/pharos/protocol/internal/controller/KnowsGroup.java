@@ -5,7 +5,10 @@ import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
-/** KNOWS_GROUP (31087): between controllers. Responds with the field {@code known}: whether a group of this name has existed. */
+/**
+ * KNOWS_GROUP (31087): between controllers. Responds with the field {@code known}: whether a group of this name has
+ * existed.
+ */
 public record KnowsGroup(String brokerName) implements Request {
     public static final String KNOWN = "known";
     public static final RequestSpec<KnowsGroup> SPEC = new RequestSpec<>(

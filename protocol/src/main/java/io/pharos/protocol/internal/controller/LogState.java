@@ -8,7 +8,7 @@ import java.io.IOException;
  * What a replica's log has besides its end, and what it is known to lack.
  *
  * @param start offset of its first byte
- * @param origin the incarnation that began its first epoch, which tells unrelated logs apart; 0 if it has no epoch
+ * @param origin the incarnation that began its first epoch, which distinguishes unrelated logs; 0 if it has no epoch
  * @param lacksUnexpired whether records before the start may be unexpired
  * @param corrupt whether a record is corrupt
  * @param staleState whether its topics, timers and other state may differ from what the log says

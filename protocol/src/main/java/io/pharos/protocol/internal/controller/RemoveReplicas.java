@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * CLEAN_BROKER_DATA (1011): makes the controller forget dead replicas outside the sync state set, or a whole dead group.
- * Responses: 0; 2007 from a controller that is not the leader; 2009 with the reason.
+ * CLEAN_BROKER_DATA (1011): makes the controller forget dead replicas outside the sync state set, or a whole dead
+ * group. Responses: 0; 2007 from a controller that is not the leader; 2009 with the reason.
  *
  * @param ids empty for the whole group
  */

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REPLICA_HEARTBEAT (31085): registers a replica, keeps it alive and carries a master's proposal. The controller holds the
- * response until the group changes, or for 400 ms. Responses: 0 with an {@link Answer}; 2007 from a controller that is
- * not the leader; 16 for a copied identity.
+ * REPLICA_HEARTBEAT (31085): registers a replica, keeps it alive and carries a master's proposal. The controller holds
+ * the response until the group changes, or for 400 ms. Responses: 0 with an {@link Answer}; 2007 from a controller that
+ * is not the leader; 16 for a copied identity.
  *
  * @param sequence orders the heartbeats of an incarnation
  * @param seenVersion of the newest {@link GroupState} that the replica has

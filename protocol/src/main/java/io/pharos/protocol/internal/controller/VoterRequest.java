@@ -20,7 +20,7 @@ public record VoterRequest(Operation operation, String voter) implements Request
                     command.body(),
                     in -> new VoterRequest(Operation.valueOf(in.readUTF()), in.readUTF())));
 
-    /** What is asked. */
+    /** The operation. */
     public enum Operation {
         STATUS,
         REMOVE,

@@ -29,7 +29,6 @@ public record ChangeLiteSubscriptions(List<LiteSubscription> changes) implements
     private static final int MAX_CHANGES = 1_000;
     private static final int ILLEGAL_OPERATION = 604;
 
-    /** Copies the list. */
     public ChangeLiteSubscriptions {
         changes = List.copyOf(changes);
     }

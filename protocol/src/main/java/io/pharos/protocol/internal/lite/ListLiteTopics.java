@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * LIST_LITE_TOPICS (31191): the totals of a parent's lite topics, and those with the most unconsumed messages. An extension.
+ * LIST_LITE_TOPICS (31191): the totals of a parent's lite topics, and those with the most unconsumed messages. An
+ * extension.
  *
  * <p>Responses: 0 with the JSON of a {@link Listing}; 17; 29.
  *
@@ -80,7 +81,7 @@ public record ListLiteTopics(String topic, String prefix, int limit) implements 
             });
         }
 
-        /** Throws {@link RequestFailed} if the body is malformed. */
+        /** Throws {@link io.pharos.protocol.frame.RequestFailed} if the body is malformed. */
         public static Listing decode(ByteBuffer body) {
             return Json.read(WHAT, body, json -> {
                 Members totals = new Members(new HashMap<>());

@@ -7,7 +7,7 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.util.Objects;
 
 /**
- * The queries of {@code mqadmin} about lite topics, 200074 to 200079. Each is answered with JSON. Source: Apache RocketMQ's
+ * The queries of {@code mqadmin} about lite topics, 200074 to 200079. Each response is JSON. Source: Apache RocketMQ's
  * {@code LiteManagerProcessor}. Texts that a kind does not have are empty.
  *
  * @param limit the most names in the response
@@ -23,7 +23,7 @@ public record LiteQuery(Kind kind, String topic, String group, String liteTopic,
 
     private static final int DEFAULT_CLIENT_NAMES = 1_000;
 
-    /** What is asked about. */
+    /** The subject of the query. */
     public enum Kind {
         BROKER,
         PARENT,

@@ -65,7 +65,6 @@ public record LiteSubscription(
         }
     }
 
-    /** Copies the names. */
     public LiteSubscription {
         names = List.copyOf(names);
     }

@@ -69,8 +69,8 @@ public final class LiteTopics {
     }
 
     /**
-     * Which of a parent's writable queues has a name, by the name's {@code hashCode}. It is the jump hash of Lamping and Veach,
-     * in the form that Apache RocketMQ's proxy uses.
+     * Which of a parent's writable queues has a name, by the name's {@code hashCode}. It is the jump hash of Lamping
+     * and Veach, in the form that Apache RocketMQ's proxy uses.
      */
     public static int queueIndex(int nameHash, int queues) {
         long state = nameHash;

@@ -7,8 +7,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * NOTIFY_UNSUBSCRIBE_LITE (200073), one-way from a broker: another client has taken over an exclusive subscription. Source:
- * Apache RocketMQ's {@code NotifyUnsubscribeLiteRequestHeader}.
+ * NOTIFY_UNSUBSCRIBE_LITE (200073), one-way from a broker: another client has taken over an exclusive subscription.
+ * Source: Apache RocketMQ's {@code NotifyUnsubscribeLiteRequestHeader}.
  */
 public record NotifyUnsubscribeLite(String clientId, String group, String liteTopic) implements Request {
     public static final RequestSpec<NotifyUnsubscribeLite> SPEC =

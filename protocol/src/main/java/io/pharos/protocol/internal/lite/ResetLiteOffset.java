@@ -7,7 +7,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 
 /**
- * RESET_LITE_OFFSET (31192): moves a group back or forward in one lite topic, and ends its current delivery. An extension.
+ * RESET_LITE_OFFSET (31192): moves a group back or forward in one lite topic, and ends its current delivery. An
+ * extension.
  *
  * <p>Responses: 0 with the new {@link #OFFSET}; 22 if the broker does not have the name; 26; 29.
  */

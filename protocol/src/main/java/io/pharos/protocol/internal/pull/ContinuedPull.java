@@ -7,8 +7,8 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * A pull that continues where an earlier one ended, as opposed to a seek. A master whose log may have lost that position moves the
- * consumer back. Apache RocketMQ ignores the field.
+ * A pull that continues where an earlier one ended, as opposed to a seek. A master whose log may have lost that
+ * position moves the consumer back. Apache RocketMQ ignores the field.
  *
  * @param logId from the last response of a master
  */

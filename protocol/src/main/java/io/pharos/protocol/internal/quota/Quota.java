@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The limits of a user or topic on one broker group. The constructor throws {@link RequestFailed} for invalid ones.
- * Brokers store the JSON form, so it must stay readable.
+ * The limits of a user or topic on one broker group. The constructor throws
+ * {@link io.pharos.protocol.frame.RequestFailed} for invalid ones. Brokers store the JSON form, so it must stay
+ * readable.
  */
 public record Quota(QuotaSubject subject, Map<Limit, Long> limits) {
     private static final String WHAT = "quota";

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * One mastership in a commit log.
  *
- * @param incarnation of its master; tells equal epoch numbers of unrelated logs apart
+ * @param incarnation of its master; distinguishes equal epoch numbers of unrelated logs
  * @param start offset of its first record
  */
 public record Epoch(long number, long incarnation, long start) {

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 
 /**
  * FETCH_LOG (31081): reports a slave's progress and asks for the session's next {@link Batch}. A slave keeps several
- * fetches outstanding, and the master answers them in order.
+ * fetches outstanding, and the master responds to them in order.
  *
  * @param from where the session starts; only the first fetch sets it
  * @param stored offset up to which the slave has the master's log

@@ -5,8 +5,8 @@ import io.pharos.protocol.frame.RequestSpec;
 import java.nio.ByteBuffer;
 
 /**
- * FETCH_RECORD (31088): a slave asks for one record, to repair its own. The master checks the record, so this also tells
- * it of a corrupt one. Responses: 0 with an {@link Answer}; 1 if the master's record is corrupt.
+ * FETCH_RECORD (31088): a slave asks for one record, to repair its own. The master checks the record, so this also
+ * tells it of a corrupt one. Responses: 0 with an {@link Answer}; 1 if the master's record is corrupt.
  */
 public record FetchRecord(long session, long offset) implements Request {
     public static final RequestSpec<FetchRecord> SPEC = new RequestSpec<>(

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * OPEN_REPLICATION (31080): a slave opens a session with its master. Responses: 0 with an {@link Answer}; 14 from a broker
- * that is not the master of that epoch; 16 for an unknown slave, an id that is in use, or a build below the group's
- * feature level.
+ * OPEN_REPLICATION (31080): a slave opens a session with its master. Responses: 0 with an {@link Answer}; 14 from a
+ * broker that is not the master of that epoch; 16 for an unknown slave, an id that is in use, or a build below the
+ * group's feature level.
  *
  * @param epoch the master epoch that the slave knows; 0 with fixed roles
  * @param learner whether the slave never joins the sync state set

@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 
 /**
  * REPLICA_PROOF (31089): identifies a slave whose connections come from another address than it registered. The master
- * sends a random number to the registered address, and the slave returns it over its own connections before it responds.
+ * sends a random number to the registered address, and the slave returns it over its own connections before it
+ * responds.
  *
  * @param challenge true from the master, false from the slave
  */

@@ -44,7 +44,7 @@ public final class Wire {
     }
 
     /**
-     * Reads a body. Bytes after the value are ignored, so that a later release can add fields.
+     * Decodes a body. Bytes after the value are ignored, so that a later release can add fields.
      *
      * @throws RequestFailed 29 if the body is malformed
      */

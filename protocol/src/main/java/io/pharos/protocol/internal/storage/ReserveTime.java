@@ -4,7 +4,9 @@ import io.pharos.protocol.route.TopicConfig;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The topic attribute {@code reserve.time}: a retention in hours. Source: Apache RocketMQ's {@code TopicAttributes}. */
+/**
+ * The topic attribute {@code reserve.time}: a retention in hours. Source: Apache RocketMQ's {@code TopicAttributes}.
+ */
 public final class ReserveTime {
     public static final String ATTRIBUTE = "reserve.time";
 

@@ -14,7 +14,9 @@ import java.util.concurrent.BlockingQueue;
 public final class TraceBuffer {
     private static final int CAPACITY = 4_096;
 
-    /** At three bytes a character, these stay below Apache RocketMQ's 128,000 bytes of body and 32 KiB of properties. */
+    /**
+     * At three bytes a character, these stay below Apache RocketMQ's 128,000 bytes of body and 32 KiB of properties.
+     */
     private static final int MAX_BODY_CHARS = 38_000;
 
     private static final int MAX_KEY_CHARS = 8_000;

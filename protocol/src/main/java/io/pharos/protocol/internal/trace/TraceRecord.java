@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a trace message, as its fields. Byte 1 separates fields, byte 2 ends a record, and nothing is escaped. Source:
- * Apache RocketMQ's {@code TraceDataEncoder}.
+ * One record of a trace message, as its fields. Byte 1 separates fields, byte 2 ends a record, and nothing is escaped.
+ * Source: Apache RocketMQ's {@code TraceDataEncoder}.
  */
 public record TraceRecord(List<String> fields) {
     public static final String DEFAULT_TOPIC = "RMQ_SYS_TRACE_TOPIC";

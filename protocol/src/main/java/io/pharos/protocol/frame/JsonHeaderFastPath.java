@@ -6,13 +6,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a JSON header as nearly every peer writes it: the known members, without blanks or characters outside printable
- * ASCII, and without escapes but those between the properties of a message that is sent. {@link JsonHeader} reads whatever
- * this gives up on, and all that this reads it reads the same; it takes twice the time, and reading headers was four tenths
- * of a short request's.
+ * A fast decoder for the JSON headers that almost all peers write: known fields only, no whitespace, printable ASCII
+ * only, and no escapes except the separators of message properties. Other headers fall back to {@link JsonHeader},
+ * which gives the same result for every header that this class accepts, but takes twice as long. With it, header
+ * decoding took 40% of the time of a short request.
  */
-final class UsualHeader {
-    /** So many digits fit an int whatever they are. */
+final class JsonHeaderFastPath {
+    /** Any number with this many digits fits into an int. */
     private static final int MAX_DIGITS = 9;
 
     /** Begins the escapes of the lowest control characters; a digit follows. */
@@ -30,8 +30,8 @@ final class UsualHeader {
     private final byte[] bytes;
     private int at;
 
-    /** Set once something is not as usual; what is read from then on means nothing. */
-    private boolean unusual;
+    /** Set when the header needs the full parser. Values that are read after that are meaningless. */
+    private boolean unsupported;
 
     private int code;
     private int version;
@@ -41,15 +41,15 @@ final class UsualHeader {
     private @Nullable String remark;
     private ExtFields ext = ExtFields.EMPTY;
 
-    private UsualHeader(byte[] bytes) {
+    private JsonHeaderFastPath(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    /** The command, or null when this is not the usual form. */
+    /** Returns the command, or null if the header needs the full parser. */
     static @Nullable Command decode(byte[] header, ByteBuffer body) throws MalformedFrame {
-        UsualHeader usual = new UsualHeader(header);
-        usual.read();
-        return usual.unusual || usual.at != header.length ? null : usual.command(body);
+        JsonHeaderFastPath parser = new JsonHeaderFastPath(header);
+        parser.read();
+        return parser.unsupported || parser.at != header.length ? null : parser.command(body);
     }
 
     private Command command(ByteBuffer body) {
@@ -60,37 +60,37 @@ final class UsualHeader {
         expect('{');
         do {
             member();
-        } while (goesOn());
+        } while (consumeComma());
         expect('}');
     }
 
     private void member() throws MalformedFrame {
         expect('"');
-        if (follows(CODE)) {
+        if (consume(CODE)) {
             code = number();
-        } else if (follows(FLAG)) {
+        } else if (consume(FLAG)) {
             flags = number();
-        } else if (follows(OPAQUE)) {
+        } else if (consume(OPAQUE)) {
             opaque = number();
-        } else if (follows(VERSION)) {
+        } else if (consume(VERSION)) {
             version = number();
-        } else if (follows(LANGUAGE)) {
+        } else if (consume(LANGUAGE)) {
             language = Language.ofName(text());
-        } else if (follows(EXT_FIELDS)) {
+        } else if (consume(EXT_FIELDS)) {
             ext = fields();
-        } else if (follows(REMARK)) {
+        } else if (consume(REMARK)) {
             remark = text();
-        } else if (follows(SERIALIZE_TYPE)) {
+        } else if (consume(SERIALIZE_TYPE)) {
             String unused = text();
         } else {
-            unusual = true;
+            unsupported = true;
         }
     }
 
-    /** Whether these bytes come next; they are passed by then. Names are compared in place, not made texts of. */
-    private boolean follows(byte[] name) {
+    /** Consumes the given bytes if they come next. Names are compared in place, without creating strings. */
+    private boolean consume(byte[] name) {
         int end = at + name.length;
-        if (unusual || end > bytes.length || !Arrays.equals(bytes, at, end, name, 0, name.length)) {
+        if (unsupported || end > bytes.length || !Arrays.equals(bytes, at, end, name, 0, name.length)) {
             return false;
         }
         at = end;
@@ -100,7 +100,7 @@ final class UsualHeader {
     private ExtFields fields() throws MalformedFrame {
         ExtFields.Builder fields = ExtFields.builder();
         expect('{');
-        if (!unusual && at < bytes.length && bytes[at] == '}') {
+        if (!unsupported && at < bytes.length && bytes[at] == '}') {
             at++;
             return ExtFields.EMPTY;
         }
@@ -108,7 +108,7 @@ final class UsualHeader {
             String name = text();
             expect(':');
             fields.read(name, text());
-        } while (goesOn());
+        } while (consumeComma());
         expect('}');
         return fields.build();
     }
@@ -123,8 +123,8 @@ final class UsualHeader {
             end++;
         }
         boolean leadingZero = end - first > 1 && bytes[first] == '0';
-        // A tenth digit, a point or an exponent is no end of a member, which the caller finds out.
-        unusual |= end == first || leadingZero;
+        // A tenth digit, a decimal point or an exponent is not a valid end of a field, which the caller detects.
+        unsupported |= end == first || leadingZero;
         at = end;
         return negative ? -value : value;
     }
@@ -141,30 +141,30 @@ final class UsualHeader {
             return withControls(start);
         }
         expect('"');
-        return unusual ? "" : new String(bytes, start, end - start, StandardCharsets.ISO_8859_1);
+        return unsupported ? "" : new String(bytes, start, end - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** A text that is plain from {@code start} to here, where a control character follows. */
+    /** Reads a string that is plain from {@code start} to the current position, where an escape follows. */
     private String withControls(int start) {
         int quote = at;
         while (quote < bytes.length && bytes[quote] != '"') {
             quote++;
         }
-        // No longer than this text: a header may have many.
+        // Size the array for this string only, because a header may have many.
         byte[] text = new byte[quote - start];
         int length = at - start;
         System.arraycopy(bytes, start, text, 0, length);
-        while (at < bytes.length && bytes[at] != '"' && !unusual) {
+        while (at < bytes.length && bytes[at] != '"' && !unsupported) {
             if (isPlain(bytes[at])) {
                 text[length++] = bytes[at++];
-            } else if (follows(LOW_CONTROL) && at < bytes.length && bytes[at] >= '0' && bytes[at] <= '9') {
+            } else if (consume(LOW_CONTROL) && at < bytes.length && bytes[at] >= '0' && bytes[at] <= '9') {
                 text[length++] = (byte) (bytes[at++] - '0');
             } else {
-                unusual = true;
+                unsupported = true;
             }
         }
         expect('"');
-        return unusual ? "" : new String(text, 0, length, StandardCharsets.ISO_8859_1);
+        return unsupported ? "" : new String(text, 0, length, StandardCharsets.ISO_8859_1);
     }
 
     private static byte[] ascii(String text) {
@@ -175,15 +175,15 @@ final class UsualHeader {
         return character >= ' ' && character < 0x7F && character != '"' && character != '\\';
     }
 
-    private boolean goesOn() {
-        boolean comma = !unusual && at < bytes.length && bytes[at] == ',';
+    private boolean consumeComma() {
+        boolean comma = !unsupported && at < bytes.length && bytes[at] == ',';
         at += comma ? 1 : 0;
         return comma;
     }
 
     private void expect(char character) {
-        if (unusual || at >= bytes.length || bytes[at] != character) {
-            unusual = true;
+        if (unsupported || at >= bytes.length || bytes[at] != character) {
+            unsupported = true;
         } else {
             at++;
         }

@@ -3,9 +3,9 @@ package io.pharos.protocol.frame;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The JSON library's reading of headers, against which the short way is judged. */
-final class LibraryReading {
-    private LibraryReading() {}
+/** Decodes headers with the full JSON parser, as the reference for the fast path. */
+final class ReferenceHeaderParser {
+    private ReferenceHeaderParser() {}
 
     /** Fails unless the library reads the header of a frame, given without its length field, as this command. */
     static void assertSame(Command command, byte[] frame) {
