@@ -6,10 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts connections against the limits in all and per peer, and gives those of one peer their common rate. Thread-safe.
+ * Enforces the total and per-peer connection limits, and gives the connections of one peer a shared rate limit.
+ * Thread-safe.
  *
- * <p>A peer is the address of a socket, or one that a proxy announced together with the proxy's: whoever reaches the port
- * can announce anybody, and must not use up what is another's.
+ * <p>A peer is a socket address, or the pair of a PROXY header's source and the proxy's address. Anyone who reaches the
+ * port can forge a PROXY header, and must not be able to use up another peer's quota.
  */
 final class Admission {
     private final int limit;
@@ -20,10 +21,10 @@ final class Admission {
     private final ConcurrentHashMap<String, Integer> openByPeer = new ConcurrentHashMap<>();
 
     /**
-     * Creates one; zero stands for no limit.
+     * Creates the limits; zero means unlimited.
      *
-     * @param rates null when there is no limit to them
-     * @param whenEmpty runs each time that the last connection leaves
+     * @param rates null if rates are unlimited
+     * @param whenEmpty runs each time that the last connection closes
      */
     Admission(int limit, int limitPerPeer, @Nullable PeerRates rates, Runnable whenEmpty) {
         this.whenEmpty = whenEmpty;
@@ -32,12 +33,12 @@ final class Admission {
         this.rates = rates;
     }
 
-    /** Number of connections that hold a place. */
+    /** The number of admitted connections. */
     int open() {
         return open.get();
     }
 
-    /** A place in all; null when there is none. */
+    /** Takes a slot of the total limit. Returns null if there is none. */
     @Nullable
     Ticket admit() {
         if (open.incrementAndGet() > limit && limit > 0) {
@@ -47,19 +48,19 @@ final class Admission {
         return new Ticket();
     }
 
-    /** Forgets what is not needed any more; now and then. */
+    /** Removes rate state that is no longer needed. Called periodically. */
     void sweep() {
         if (rates != null) {
             rates.sweep();
         }
     }
 
-    /** Peers whose rates are kept: those with connections and those that have not recovered. */
-    int ratesKept() {
+    /** The number of peers with rate state: those with connections, and those whose buckets have not refilled. */
+    int trackedRates() {
         return rates == null ? 0 : rates.size();
     }
 
-    /** One connection's place. Confined to its event loop. */
+    /** The slot of one connection. Confined to its event loop. */
     final class Ticket {
         private @Nullable String socket;
         private @Nullable String peer;
@@ -67,9 +68,9 @@ final class Admission {
         private boolean released;
 
         /**
-         * Takes a place among those of the socket's address.
+         * Counts the connection toward the limit of its socket address.
          *
-         * @return false, holding no peer's place, when the peer has too many
+         * @return false if the peer has too many connections; the connection then holds no per-peer slot
          */
         boolean countFor(InetAddress address) {
             if (limitPerPeer == 0 && rates == null) {
@@ -79,8 +80,8 @@ final class Admission {
             return join(socket);
         }
 
-        /** As {@link #countFor} with what a proxy announced, giving back the place that was taken for the proxy. */
-        boolean countForAnnounced(String source) {
+        /** Like {@link #countFor}, for the source in a PROXY header. Releases the slot that was taken for the proxy. */
+        boolean countForProxySource(String source) {
             if (socket == null || released) {
                 return true;
             }
@@ -88,13 +89,13 @@ final class Admission {
             return join(source + " via " + socket);
         }
 
-        /** The rate that it shares with the other connections of its peer; null when there is no limit. */
+        /** The rate limit shared by the connections of this peer; null if there is none. */
         @Nullable
         PeerRate rate() {
             return rate;
         }
 
-        /** Gives everything back; does nothing the second time. */
+        /** Releases all slots. Idempotent. */
         void release() {
             if (!released) {
                 released = true;

@@ -1,36 +1,37 @@
 package io.pharos.remoting;
 
 /**
- * How many requests of one connection wait for a thread. A connection with too many of them is not read until half are
- * answered, so that it cannot fill a queue in which others wait too. Confined to the connection's event loop.
+ * Counts the requests of one connection that wait for a thread. A connection with too many is not read until half of
+ * them have completed, so that it cannot fill a queue that it shares with others. Confined to the connection's event
+ * loop.
  */
 final class Backlog {
-    private final int most;
+    private final int capacity;
     private int waiting;
     private boolean full;
 
     /**
-     * None waits yet.
+     * Creates an empty backlog.
      *
-     * @param most that may wait; 1 or more
+     * @param capacity the number of requests that may wait; 1 or more
      */
-    Backlog(int most) {
-        this.most = most;
+    Backlog(int capacity) {
+        this.capacity = capacity;
     }
 
-    void entered() {
-        if (++waiting >= most) {
+    void add() {
+        if (++waiting >= capacity) {
             full = true;
         }
     }
 
-    void left() {
-        if (--waiting <= most / 2) {
+    void remove() {
+        if (--waiting <= capacity / 2) {
             full = false;
         }
     }
 
-    /** Whether no further request is to be read now. */
+    /** Whether reading must pause. */
     boolean isFull() {
         return full;
     }

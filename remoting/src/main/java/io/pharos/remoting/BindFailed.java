@@ -5,15 +5,15 @@ import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
 
-/** A server can't listen; the message names address and port, the reason, and what to do. */
+/** Thrown when a server cannot bind its port. The message names the address, the port, the cause and the remedy. */
 public final class BindFailed extends IOException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says so.
+     * Creates the exception.
      *
-     * @param setting names of the keys to change
-     * @param cause what the system said; null when it said nothing
+     * @param setting the configuration keys to change
+     * @param cause the error of the operating system; null if there is none
      */
     public BindFailed(String address, int port, Setting setting, @Nullable Throwable cause) {
         super("cannot listen on " + address + ":" + port + ": " + reason(setting, cause), cause);
@@ -36,11 +36,11 @@ public final class BindFailed extends IOException {
     }
 
     /**
-     * What an operator changes.
+     * The configuration keys that an operator can change.
      *
      * @param address key of the address
      * @param port key of the port
-     * @param orElse a further remedy, with what goes before it; empty for none
+     * @param orElse a further remedy, including its leading separator; empty for none
      */
     public record Setting(String address, String port, String orElse) {}
 }

@@ -2,7 +2,7 @@ package io.pharos.remoting;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A number of bytes that many connections share. Thread-safe. */
+/** A memory budget in bytes that many connections share. Thread-safe. */
 final class ByteBudget {
     private final long limit;
     private final AtomicLong used = new AtomicLong();
@@ -11,13 +11,15 @@ final class ByteBudget {
         this.limit = limit;
     }
 
-    /** Takes bytes; false, and takes none, when they are not there. */
+    /** Reserves bytes. Returns false, and reserves nothing, if they are not available. */
     boolean reserve(long bytes) {
-        return reserveBeside(0, bytes);
+        return reserveFairly(0, bytes);
     }
 
-    /** The same for one who has some, and gets more only while he leaves as much to others. */
-    boolean reserveBeside(long own, long bytes) {
+    /**
+     * Like {@link #reserve}, but succeeds only if at least {@code own} bytes, the caller's current share, stay free.
+     */
+    boolean reserveFairly(long own, long bytes) {
         if (own + used.addAndGet(bytes) <= limit) {
             return true;
         }

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public face of a channel: what other threads may do with it. What they send is collected in a lock-free list that
- * the event loop empties in one turn, so that answers of many workers share a write.
+ * The thread-safe view of a channel. Frames from other threads are collected in a lock-free list that the event loop
+ * drains at once, so that the responses of many workers share one write.
  */
 final class ChannelConnection implements Connection, PausableConnection {
     private static final AtomicReferenceFieldUpdater<ChannelConnection, @Nullable Outbound> OUTBOX =
@@ -65,17 +65,17 @@ final class ChannelConnection implements Connection, PausableConnection {
 
     @Override
     public boolean comesFrom(AddressList allowed) {
-        return !handler.hidesPeer() && isListed(allowed, context.channel(), peer, handler.isAnnounced());
+        return !handler.hidesPeer() && isListed(allowed, context.channel(), peer, handler.hasProxySource());
     }
 
-    /** Whether a list has both the socket's address and the peer, which a proxy may have announced. */
-    static boolean isListed(AddressList allowed, Channel channel, String peer, boolean announced) {
+    /** Whether the list contains both the socket's address and the peer, which may come from a PROXY header. */
+    static boolean isListed(AddressList allowed, Channel channel, String peer, boolean proxied) {
         if (!(channel.remoteAddress() instanceof InetSocketAddress socket) || socket.getAddress() == null) {
             return false;
         }
         boolean listed = allowed.contains(peer) && allowed.contains(socket.getAddress());
-        // Nobody on another host can have the very address that it reached.
-        boolean local = !announced
+        // Only a local process can have the same address as the one that it connected to.
+        boolean local = !proxied
                 && channel.localAddress() instanceof InetSocketAddress own
                 && socket.getAddress().equals(own.getAddress());
         return listed || (local && allowed.contains(InetAddress.getLoopbackAddress()));
@@ -93,12 +93,12 @@ final class ChannelConnection implements Connection, PausableConnection {
 
     @Override
     public long heardNanos() {
-        return handler.heardNanos();
+        return handler.lastSeenNanos();
     }
 
     @Override
     public void noticeLossWithin(Duration within) {
-        PeerLoss.noticeWithin(context.channel(), within);
+        DeadPeerDetection.enable(context.channel(), within);
     }
 
     @Override
@@ -128,23 +128,23 @@ final class ChannelConnection implements Connection, PausableConnection {
     public CompletableFuture<Command> call(Request request, Duration timeout) {
         PendingCalls pending = pendingCalls();
         int opaque = pending.newOpaque();
-        CompletableFuture<Command> answer;
+        CompletableFuture<Command> response;
         try {
-            answer = pending.enter(opaque, timeout, shared.scheduler(), peer);
+            response = pending.register(opaque, timeout, shared.scheduler(), peer);
         } catch (RejectedExecutionException closed) {
             return CompletableFuture.failedFuture(new IOException("call to " + peer + " refused: closed", closed));
         }
-        if (!answer.isDone()) {
+        if (!response.isDone()) {
             send(Outbound.call(Command.request(request.spec().code(), opaque, request.toExt(), request.body())));
         }
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<Void> notify(Request request) {
         CompletableFuture<Void> written = new CompletableFuture<>();
         int opaque = pendingCalls().newOpaque();
-        send(Outbound.notice(Command.oneWay(request.spec().code(), opaque, request.toExt(), request.body()), written));
+        send(Outbound.oneWay(Command.oneWay(request.spec().code(), opaque, request.toExt(), request.body()), written));
         return written;
     }
 
@@ -153,21 +153,21 @@ final class ChannelConnection implements Connection, PausableConnection {
         close(CloseCause.LOCAL);
     }
 
-    /** Closes it for a reason; the first reason is the one that listeners hear. */
+    /** Closes the connection. Listeners receive the first cause that was given. */
     void close(CloseCause reason) {
         if (CAUSE.compareAndSet(this, null, reason)) {
             ChannelFuture unused = context.channel().close();
         }
     }
 
-    /** The reason for its end, which is {@code otherwise} when nobody gave one before. */
-    CloseCause endedBy(CloseCause otherwise) {
+    /** Returns the close cause, and sets it to {@code otherwise} if there is none yet. */
+    CloseCause closeCauseOr(CloseCause otherwise) {
         CAUSE.compareAndSet(this, null, otherwise);
         CloseCause first = cause;
         return first != null ? first : otherwise;
     }
 
-    /** Hands something to the event loop; never blocks, keeps the order of one thread's calls. */
+    /** Queues an item for the event loop. Never blocks, and keeps the order of each thread's calls. */
     void send(Outbound item) {
         Outbound before;
         do {
@@ -183,7 +183,7 @@ final class ChannelConnection implements Connection, PausableConnection {
         }
     }
 
-    /** Takes all that was sent, first in front; null for nothing. */
+    /** Takes all queued items, oldest first. Returns null if there are none. */
     @Nullable
     Outbound takeOutbox() {
         Outbound last;
@@ -196,10 +196,10 @@ final class ChannelConnection implements Connection, PausableConnection {
         return Outbound.inOrder(last);
     }
 
-    /** Refuses what comes from now on and fails what waits. Called once, when the channel is gone. */
+    /** Fails all queued items and pending calls, and rejects later ones. Called once, when the channel has closed. */
     void end() {
         Channel channel = context.channel();
-        String reason = "connection to " + peer + " closed: " + endedBy(CloseCause.PEER) + handshakeFailure();
+        String reason = "connection to " + peer + " closed: " + closeCauseOr(CloseCause.PEER) + handshakeFailure();
         Outbound last = OUTBOX.getAndSet(this, Outbound.CLOSED);
         for (Outbound item = last; item != null; item = item.next) {
             item.fail(reason);
@@ -213,10 +213,10 @@ final class ChannelConnection implements Connection, PausableConnection {
         }
     }
 
-    /** Gives an answer to the call that waits for it. */
-    boolean completeCall(Command answer) {
+    /** Completes the call that waits for this response. */
+    boolean completeCall(Command response) {
         PendingCalls pending = calls;
-        return pending != null && pending.complete(answer);
+        return pending != null && pending.complete(response);
     }
 
     @Override

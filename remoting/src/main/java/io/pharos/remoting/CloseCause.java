@@ -8,12 +8,12 @@ public enum CloseCause {
     LOCAL,
     /** Nothing was read or written for the idle time. */
     IDLE,
-    /** The peer did not take what was queued for it. */
+    /** The peer did not read the data queued for it. */
     SLOW,
     /** The network or TLS failed. */
     ERROR,
-    /** The operating system gave up on the peer: its host, or the way to it, is gone without a word. */
+    /** The operating system timed the connection out, because the peer's host or the route to it is gone. */
     LOST,
-    /** Bytes that are no frame. */
+    /** The peer sent a malformed frame. */
     MALFORMED
 }

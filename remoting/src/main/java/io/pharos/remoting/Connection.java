@@ -15,7 +15,7 @@ public interface Connection {
     /** Unique within the process for its lifetime; never reused. */
     long id();
 
-    /** {@code ip:port} of the peer, or the source that a proxy-protocol header announced. */
+    /** {@code ip:port} of the peer, or the source in a PROXY protocol header. */
     String peer();
 
     /** The address in {@link #peer}, without the port. */
@@ -25,35 +25,34 @@ public interface Connection {
     }
 
     /**
-     * Whether a list has every address that this connection comes from: that of its socket, and the one that a
-     * proxy-protocol header announced, which anybody who reaches the port can make up. False for a proxy that announces
-     * nobody.
+     * Whether the list contains every address of this connection: that of its socket, and the source in its PROXY
+     * protocol header, which anyone who reaches the port can forge. False if a PROXY header names no source.
      */
     default boolean comesFrom(AddressList allowed) {
         return allowed.contains(peer());
     }
 
     /**
-     * The names in the certificate that the peer showed: the common name of its subject, and the DNS names, addresses and
-     * e-mail addresses of its alternatives. Empty without TLS or without a certificate. Whether the certificate was verified
-     * is a matter of {@link TlsConfig#trust()}.
+     * The names in the peer's certificate: the subject's common name, and the DNS names, addresses and e-mail addresses
+     * among its alternative names. Empty without TLS or without a certificate. Whether the certificate was verified
+     * depends on {@link TlsConfig#trust()}.
      */
     default Set<String> certificateNames() {
         return Set.of();
     }
 
     /**
-     * When bytes last came from the peer, when it connected, or when it was last seen, once a second, to take bytes that were
-     * queued for it; by the clock's monotonic nanoseconds.
+     * The time of the peer's last activity, in the clock's monotonic nanoseconds. Activity is connecting, sending
+     * bytes, or reading bytes that were queued for it, which is checked once a second.
      */
     long heardNanos();
 
     /**
-     * Has the operating system notice when the peer's host, or the way to it, is gone: it then closes the connection with
-     * {@link CloseCause#LOST}. A process that is frozen on a host that lives is not noticed by this.
+     * Makes the operating system detect the loss of the peer's host or of the route to it. The connection then closes
+     * with {@link CloseCause#LOST}. This does not detect a frozen process on a live host.
      *
-     * @param within about how long what was sent may stay unconfirmed; at least 2 s, and counted in whole seconds where
-     *     nothing was sent
+     * @param within about how long sent data may stay unacknowledged; at least 2 s. On an idle connection it counts in
+     *     whole seconds
      */
     void noticeLossWithin(Duration within);
 
@@ -61,20 +60,20 @@ public interface Connection {
     boolean isOpen();
 
     /**
-     * Sends a request and waits for its answer without blocking.
+     * Sends a request without blocking.
      *
      * @param timeout until the future fails with {@link java.util.concurrent.TimeoutException}; positive
-     * @return the answer whatever its code, or an {@link java.io.IOException} when the connection closes first
+     * @return the response, whatever its code, or an {@link java.io.IOException} if the connection closes first
      */
     CompletableFuture<Command> call(Request request, Duration timeout);
 
     /**
-     * Sends a request to which no answer comes.
+     * Sends a one-way request.
      *
      * @return completes when the bytes were handed to the operating system, fails with {@link java.io.IOException}
      */
     CompletableFuture<Void> notify(Request request);
 
-    /** Closes it; what is queued to be written may be lost. Does nothing when it is closed already. */
+    /** Closes the connection. Queued output may be lost. Idempotent. */
     void close();
 }

@@ -29,33 +29,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last handler of a channel: cuts frames, dispatches requests and writes answers. One object per connection; there
- * is no other handler after the first bytes of a plain peer, which keeps a connection small and a request short.
+ * The last handler of a channel: it decodes frames, dispatches requests and writes responses. There is one per
+ * connection. After the first bytes of a plaintext peer it is the only handler, which saves memory per connection and
+ * time per request.
  *
- * <p>Confined to the channel's event loop, {@link #answered} and {@link #heardNanos} apart. Answers that are ready while a
- * read is worked on are sent together, see {@link Output}.
+ * <p>Confined to the channel's event loop, except for {@link #onResponse} and {@link #lastSeenNanos}. Responses that
+ * become ready during a read are sent together; see {@link Output}.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter
-        implements FrameAssembler.Sink, Detector.Announcements {
+        implements FrameAssembler.Sink, Detector.ProxyListener {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final int LAST_VERSION_WITHOUT_GO_AWAY = 475;
 
-    /** The part of a buffer that a body must fill to be kept in it. */
-    private static final int WORTH_KEEPING = 4;
+    /** A body is copied out of its buffer if it fills less than one part in this many. */
+    private static final int MAX_BUFFER_TO_BODY_RATIO = 4;
 
-    /** Who has said nothing for longer is hardly asking in the moment in which the connection ends. */
-    private static final long TALKING_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** A peer that has been quiet for longer is unlikely to be sending a request just as the connection closes. */
+    private static final long RECENT_ACTIVITY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Reply GO_AWAY = Reply.failed(ResponseCode.GO_AWAY, "please go away");
 
-    /** Not SYSTEM_BUSY, which producers of 4.9 take as final: on this one all of them try another broker. */
-    private static final Reply MUCH_WAITS = Reply.failed(
+    /** Not SYSTEM_BUSY, which 4.9 producers treat as final. With this code, all producers try another broker. */
+    private static final Reply OVERLOADED = Reply.failed(
             ResponseCode.SERVICE_NOT_AVAILABLE,
             "[OVERLOAD]system busy: requests that wait for their answers take up the memory that there is for them;"
                     + " try again later");
 
-    private static final AtomicLongFieldUpdater<ConnectionHandler> HEARD =
-            AtomicLongFieldUpdater.newUpdater(ConnectionHandler.class, "heardNanos");
+    private static final AtomicLongFieldUpdater<ConnectionHandler> LAST_SEEN =
+            AtomicLongFieldUpdater.newUpdater(ConnectionHandler.class, "lastSeenNanos");
 
     private final Shared shared;
     private final IdleSweep sweep;
@@ -63,16 +64,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private final FrameAssembler assembler;
     private final WaitingRequests waiting;
     private final Backlog backlog;
-    private final Uptake uptake;
+    private final OutboundMonitor outboundMonitor;
     private final Output output;
 
-    /** Index in the sweep; -1 outside. Belongs to {@link IdleSweep}. */
+    /** The index in the idle sweep, or -1. Owned by {@link IdleSweep}. */
     int slot = -1;
 
     private @Nullable ChannelHandlerContext context;
     private @Nullable ChannelConnection connection;
-    private @Nullable String announcedPeer;
-    private @Nullable Pace pace;
+    private @Nullable String proxySource;
+    private @Nullable ConnectionThrottle rateThrottle;
 
     private @Nullable ReadPause readPause;
     private @Nullable InboundThrottle throttle;
@@ -82,22 +83,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private boolean paused;
     private boolean finishing;
     private boolean finished;
-    private boolean framed;
-    private boolean asksInJava;
+    private boolean frameReceived;
+    private boolean isJavaPeer;
     private long activeNanos;
-    private volatile long heardNanos;
+    private volatile long lastSeenNanos;
 
     ConnectionHandler(Shared shared, IdleSweep sweep, Admission.@Nullable Ticket ticket, Channel channel) {
         this.shared = shared;
         this.sweep = sweep;
         this.ticket = ticket;
         this.assembler = new FrameAssembler(channel.alloc(), shared.limits().frameLimit(), shared.partialFrames());
-        this.waiting = new WaitingRequests(shared.unanswered());
-        this.uptake = new Uptake(shared.queuedAnswers());
-        this.output = new Output(this, shared, uptake);
+        this.waiting = new WaitingRequests(shared.pendingRequests());
+        this.outboundMonitor = new OutboundMonitor(shared.queuedResponses());
+        this.output = new Output(this, shared, outboundMonitor);
         this.backlog = new Backlog(shared.limits().maxWaitingRequests());
         this.activeNanos = shared.clock().monotonicNanos();
-        this.heardNanos = activeNanos;
+        this.lastSeenNanos = activeNanos;
     }
 
     /** Enables back-pressure for large frames. Call before the first read. */
@@ -142,10 +143,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         ChannelConnection ended = connection;
         CloseCause cause = CloseCause.PEER;
         if (ended != null) {
-            cause = ended.endedBy(CloseCause.PEER);
+            cause = ended.closeCauseOr(CloseCause.PEER);
             ended.end();
             for (ConnectionListener listener : shared.listeners()) {
-                hear(listener, ended, cause);
+                notifyClosed(listener, ended, cause);
             }
         }
         shared.observer().disconnected(cause);
@@ -154,17 +155,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        // TLS gives on what it has decrypted even after the close that a malformed frame brings.
+        // TLS passes on decrypted bytes even after a malformed frame has closed the connection.
         if (finished || finishing || (connection != null && !connection.isOpen())) {
             bytes.release();
             return;
         }
         open(ctx);
-        if (pace != null) {
-            pace.read(bytes.readableBytes());
+        if (rateThrottle != null) {
+            rateThrottle.read(bytes.readableBytes());
         }
         reading = true;
-        framed = false;
+        frameReceived = false;
         try {
             assembler.add(bytes, this);
         } catch (MalformedFrame malformed) {
@@ -173,9 +174,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (throttle != null) {
             throttle.afterRead(assembler.missingBytes());
         }
-        if (!framed) {
-            // A part of a long frame is a sign of life too.
-            HEARD.lazySet(this, shared.clock().monotonicNanos());
+        if (!frameReceived) {
+            // Part of a long frame also counts as activity.
+            LAST_SEEN.lazySet(this, shared.clock().monotonicNanos());
         }
     }
 
@@ -189,7 +190,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     public boolean frame(ByteBuf owner, ByteBuffer frame) throws MalformedFrame {
         ChannelConnection from = opened();
         int size = frame.remaining();
-        if (ticket == null && Farewell.is(frame)) {
+        if (ticket == null && ShutdownFrame.is(frame)) {
             from.close(CloseCause.PEER);
             return false;
         }
@@ -200,21 +201,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         long now = shared.clock().monotonicNanos();
         activeNanos = now;
-        framed = true;
-        HEARD.lazySet(this, now);
+        frameReceived = true;
+        LAST_SEEN.lazySet(this, now);
         if (command.isResponse()) {
             releasePermit();
             if (!from.completeCall(command.withOwnBody())) {
-                LOG.debug("answer without a call dropped peer=[{}] opaque=[{}]", from.peer(), command.opaque());
+                LOG.debug(
+                        "response without a pending call dropped peer=[{}] opaque=[{}]", from.peer(), command.opaque());
             }
             return from.isOpen();
         }
-        asksInJava = command.language() == Language.JAVA;
-        // Who waits for a thread must not keep a buffer of many times its size meanwhile: thousands may wait.
+        isJavaPeer = command.language() == Language.JAVA;
+        // A request that waits for a thread must not retain a buffer many times its size: thousands may wait.
         boolean mayWait = shared.dispatcher().mayWait(command.code());
         int weight = WaitingRequests.weigh(command, size, mayWait);
         boolean fits = waiting.accept(weight);
-        boolean copied = fits && mayWait && command.body().remaining() < owner.capacity() / WORTH_KEEPING;
+        boolean copied = fits && mayWait && command.body().remaining() < owner.capacity() / MAX_BUFFER_TO_BODY_RATIO;
         if (copied) {
             command = command.withOwnBody();
         }
@@ -224,10 +226,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         begin(run);
         if (shared.goingAway().get() && command.version() > LAST_VERSION_WITHOUT_GO_AWAY && !command.isOneWay()) {
             run.accept(GO_AWAY);
-        } else if (pace != null && !shared.dispatcher().isBeyondRates(command.code()) && !pace.admits(now)) {
-            run.accept(pace.refusal());
+        } else if (rateThrottle != null
+                && !shared.dispatcher().isExemptFromRateLimit(command.code())
+                && !rateThrottle.admits(now)) {
+            run.accept(rateThrottle.refusal());
         } else if (!fits) {
-            run.accept(MUCH_WAITS);
+            run.accept(OVERLOADED);
         } else {
             shared.dispatcher().dispatch(from, command, run);
         }
@@ -235,32 +239,32 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             return !isPausedByHandler();
         }
         if (backlog.isFull()) {
-            followReading();
+            updateAutoRead();
         }
-        return !isHeldUp() && from.isOpen();
+        return !isServingPaused() && from.isOpen();
     }
 
-    /** Takes the answer of a request, on any thread. */
-    void answered(RequestRun run, Reply reply) {
-        waiting.answered(run.weight());
+    /** Receives the response to a request, on any thread. */
+    void onResponse(RequestRun run, Reply reply) {
+        waiting.release(run.weight());
         if (throttle != null) {
             throttle.addInProgress(-run.bodyBytes());
         }
-        long took = shared.clock().monotonicNanos() - run.startNanos();
-        shared.observer().answered(run.code(), reply.code(), run.isOneWay(), took);
-        Command answer = run.isOneWay() ? null : Command.response(run.opaque(), reply);
+        long elapsedNanos = shared.clock().monotonicNanos() - run.startNanos();
+        shared.observer().answered(run.code(), reply.code(), run.isOneWay(), elapsedNanos);
+        Command response = run.isOneWay() ? null : Command.response(run.opaque(), reply);
         LentBody lent = reply.lent();
-        if (lent != null && answer == null) {
+        if (lent != null && response == null) {
             lent.release();
             lent = null;
         }
         if (inLoop() && reading) {
             end(run);
-            if (answer != null) {
-                output.add(attached(), answer, lent);
+            if (response != null) {
+                output.add(attached(), response, lent);
             }
         } else {
-            run.connection().send(Outbound.answer(run, answer, lent));
+            run.connection().send(Outbound.response(run, response, lent));
         }
     }
 
@@ -268,15 +272,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     void drainOutbox(ChannelConnection from) {
         ChannelHandlerContext ctx = attached();
         boolean wasFull = backlog.isFull();
-        List<CompletableFuture<Void>> notices = null;
+        List<CompletableFuture<Void>> oneWayWrites = null;
         for (Outbound item = from.takeOutbox(); item != null; item = item.next) {
-            if (item.answered != null) {
-                end(item.answered);
+            if (item.request != null) {
+                end(item.request);
             }
             boolean added = item.command != null && from.isOpen() && output.add(ctx, item.command, item.lent);
             if (item.written != null && added) {
-                notices = notices == null ? new ArrayList<>() : notices;
-                notices.add(item.written);
+                oneWayWrites = oneWayWrites == null ? new ArrayList<>() : oneWayWrites;
+                oneWayWrites.add(item.written);
             } else if (!added) {
                 item.fail("not sent to " + from.peer() + ": the connection is closed, or it fits no frame");
             }
@@ -284,11 +288,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (!reading) {
             output.flush(ctx);
         }
-        if (notices != null) {
-            output.confirm(ctx, notices);
+        if (oneWayWrites != null) {
+            output.confirm(ctx, oneWayWrites);
         }
         if (wasFull && !backlog.isFull()) {
-            followReading();
+            updateAutoRead();
             resume(ctx);
         }
         if (finishing && inFlight == 0) {
@@ -303,9 +307,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         boolean writable = ctx.channel().isWritable();
         paused = !writable;
-        followReading();
+        updateAutoRead();
         if (writable && !reading) {
-            // Not from here: the flush that made room is still on the stack.
+            // Defer this, because the flush that freed the space is still on the stack.
             ctx.channel().eventLoop().execute(() -> resume(ctx));
         }
     }
@@ -319,26 +323,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (connection != null && !connection.isOpen()) {
             return;
         }
-        if (shared.noise().allows()) {
+        if (shared.logLimiter().allows()) {
             LOG.info("connection failed peer=[{}] reason=[{}]", peer(), Quoted.bounded(String.valueOf(cause)));
         }
-        close(PeerLoss.isCauseOf(cause) ? CloseCause.LOST : CloseCause.ERROR);
+        close(DeadPeerDetection.isPeerLost(cause) ? CloseCause.LOST : CloseCause.ERROR);
     }
 
-    /** When bytes last came, or were taken by a peer that is slow to read; by the clock's monotonic nanoseconds; any thread. */
-    long heardNanos() {
-        return heardNanos;
+    /**
+     * When bytes last arrived, or a slow reader last made progress, in monotonic nanoseconds. Any thread may call this.
+     */
+    long lastSeenNanos() {
+        return lastSeenNanos;
     }
 
-    /** The source that a proxy announced; before the first request. */
+    /** Sets the source from a PROXY header. Called before the first request. */
     @Override
-    public void announced(String peer) {
-        announcedPeer = peer;
+    public void onProxySource(String peer) {
+        proxySource = peer;
     }
 
-    /** A proxy is between, and does not say for whom it speaks; before the first request. */
+    /** Records a PROXY header without a source. Called before the first request. */
     @Override
-    public void announcedNobody() {
+    public void onProxyWithoutSource() {
         hidesPeer = true;
     }
 
@@ -346,19 +352,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         return hidesPeer;
     }
 
-    /** Whether a proxy says for whom it speaks. */
-    boolean isAnnounced() {
-        return announcedPeer != null;
+    /** Whether a PROXY header has named the source. */
+    boolean hasProxySource() {
+        return proxySource != null;
     }
 
-    /** Reads, or stops reading, as everything that may hold it up allows. */
-    void followReading() {
-        boolean held = isHeldUp() || isThrottled() || (pace != null && pace.holds());
+    /** Enables or disables reading according to all pause conditions. */
+    void updateAutoRead() {
+        boolean held = isServingPaused() || isThrottled() || (rateThrottle != null && rateThrottle.isPaused());
         attached().channel().config().setAutoRead(finishing || !held);
     }
 
-    /** Whether no further request is to be served now, not even one that has been read. */
-    private boolean isHeldUp() {
+    /** Whether serving is paused, even for requests that were already read. */
+    private boolean isServingPaused() {
         return paused || backlog.isFull() || isPausedByHandler();
     }
 
@@ -376,7 +382,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     /** Serves the requests that a {@link ReadPause} has held, and reads again unless one of them starts another. */
     void pauseEnded() {
         resume(attached());
-        followReading();
+        updateAutoRead();
     }
 
     private void begin(RequestRun run) {
@@ -386,29 +392,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         inFlight++;
         if (run.mayWait()) {
-            backlog.entered();
+            backlog.add();
         }
     }
 
     private void end(RequestRun run) {
         inFlight--;
         if (run.mayWait()) {
-            backlog.left();
+            backlog.remove();
         }
     }
 
-    /** What goes out keeps it from being idle. */
+    /** Records outbound activity, which keeps the connection from being idle. */
     void written(long nowNanos) {
         activeNanos = nowNanos;
     }
 
-    /** The peer was not read for a reason of ours: that makes it neither idle nor lost. */
-    void silencedByUs(long nowNanos) {
+    /** Records that this server paused reading, so that the peer counts as neither idle nor lost. */
+    void markActiveWhilePaused(long nowNanos) {
         activeNanos = nowNanos;
-        HEARD.lazySet(this, nowNanos);
+        LAST_SEEN.lazySet(this, nowNanos);
     }
 
-    /** Closes the channel for a reason, which listeners hear if they heard of the connection. */
+    /** Closes the channel. Listeners receive the cause if they were notified of the connection. */
     void close(CloseCause cause) {
         if (connection != null) {
             connection.close(cause);
@@ -418,20 +424,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Closes it when no frame came, none was answered, and nothing of an answer got through for the idle time; or when the
-     * peer takes its answers so slowly that what was lent for them is kept from its owner.
+     * Closes the connection if no frame arrived, no response was written and no output progressed within the idle time.
+     * Also closes it if the peer reads so slowly that it keeps zero-copy bodies from being released.
      */
     void closeIfIdle(long nowNanos, long idleNanos) {
-        if (!uptake.leavesRoom(attached().channel()) || uptake.isOverdue(attached(), nowNanos, idleNanos)) {
+        if (!outboundMonitor.reserveQueuedBytes(attached().channel())
+                || outboundMonitor.isOverdue(attached(), nowNanos, idleNanos)) {
             closeSlowReader();
             return;
         }
         if (throttle != null) {
             throttle.closeIfStalled(nowNanos);
         }
-        if (uptake.goesOn(attached().channel()) || backlog.isFull() || isThrottled()) {
-            // It is not read while much is queued for it, so this is the only sign of life that it can give.
-            silencedByUs(nowNanos);
+        if (outboundMonitor.madeProgress(attached().channel()) || backlog.isFull() || isThrottled()) {
+            // Reading is paused while much output is queued, so this is the only activity that the peer can show.
+            markActiveWhilePaused(nowNanos);
         }
         if (nowNanos - activeNanos >= idleNanos) {
             LOG.debug("idle connection closed peer=[{}]", peer());
@@ -439,19 +446,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Closes it because the peer does not take what is sent. */
+    /** Closes the connection because the peer does not read its output. */
     void closeSlowReader() {
         if (connection != null && !connection.isOpen()) {
             return;
         }
-        if (shared.noise().allows()) {
-            long queued = Uptake.queuedBytes(attached().channel());
+        if (shared.logLimiter().allows()) {
+            long queued = OutboundMonitor.queuedBytes(attached().channel());
             LOG.warn("slow reader closed peer=[{}] queuedBytes=[{}]", peer(), queued);
         }
         close(CloseCause.SLOW);
     }
 
-    /** Accepts no more requests, and ends when those accepted are answered. */
+    /** Stops accepting requests, and closes once all accepted ones have their responses. */
     void finish() {
         if (finishing) {
             return;
@@ -472,7 +479,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             ChannelConnection fresh = new ChannelConnection(this, ctx, peer(), shared);
             connection = fresh;
             PeerRate rate = ticket == null ? null : ticket.rate();
-            pace = rate == null ? null : new Pace(this, ctx.channel(), shared, rate);
+            rateThrottle = rate == null ? null : new ConnectionThrottle(this, ctx.channel(), shared, rate);
             for (ConnectionListener listener : shared.listeners()) {
                 listener.opened(fresh);
             }
@@ -486,7 +493,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void resume(ChannelHandlerContext ctx) {
-        if (isHeldUp() || finishing || reading || !ctx.channel().isActive()) {
+        if (isServingPaused() || finishing || reading || !ctx.channel().isActive()) {
             return;
         }
         reading = true;
@@ -504,11 +511,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         finished = true;
         ChannelHandlerContext ctx = attached();
-        boolean isTalking = asksInJava && shared.clock().monotonicNanos() - activeNanos < TALKING_NANOS;
-        ByteBuf last = isTalking ? Farewell.frame(ctx.alloc()) : ctx.alloc().buffer(0);
+        boolean recentlyActive = isJavaPeer && shared.clock().monotonicNanos() - activeNanos < RECENT_ACTIVITY_NANOS;
+        ByteBuf last =
+                recentlyActive ? ShutdownFrame.frame(ctx.alloc()) : ctx.alloc().buffer(0);
         if (ctx.pipeline().get(SslHandler.class) == null && ctx.channel() instanceof DuplexChannel duplex) {
-            // A close with unread requests would reset the peer, which could lose the answers that are under way:
-            // say "no more", go on discarding, and let the peer close.
+            // Closing with unread requests would send a reset, and the peer could lose responses that are in flight. So
+            // shut down the output, keep discarding input, and let the peer close.
             ctx.writeAndFlush(last).addListener(flushed -> {
                 ChannelFuture unused = duplex.shutdownOutput();
             });
@@ -519,32 +527,32 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     private void malformed(@Nullable String reason) {
         shared.observer().malformed();
-        if (shared.noise().allows()) {
+        if (shared.logLimiter().allows()) {
             LOG.warn("malformed frame peer=[{}] reason=[{}]", peer(), Quoted.bounded(String.valueOf(reason)));
         }
         assembler.release();
-        // The requests in front of it were good: they are answered.
+        // The requests before the malformed frame were valid, so send their responses.
         output.flush(attached());
         close(CloseCause.MALFORMED);
     }
 
-    private void hear(ConnectionListener listener, ChannelConnection ended, CloseCause cause) {
+    private void notifyClosed(ConnectionListener listener, ChannelConnection ended, CloseCause cause) {
         try {
             listener.closed(ended, cause);
         } catch (RuntimeException failure) {
-            if (shared.noise().allows()) {
+            if (shared.logLimiter().allows()) {
                 LOG.error("connection listener failed peer=[{}]", ended.peer(), failure);
             }
         }
     }
 
-    /** The source of the connection, or the one that a proxy announced. */
+    /** The remote address, or the source in the PROXY header. */
     String peer() {
         if (connection != null) {
             return connection.peer();
         }
-        if (announcedPeer != null) {
-            return announcedPeer;
+        if (proxySource != null) {
+            return proxySource;
         }
         SocketAddress address = attached().channel().remoteAddress();
         return address instanceof InetSocketAddress inet && inet.getAddress() != null

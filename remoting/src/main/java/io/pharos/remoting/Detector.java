@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the first bytes of a connection: a proxy header or none, then TLS or plain; then leaves the pipeline. No
- * frame starts like a proxy header or a TLS record, because its first byte is the high byte of a length below 256 MiB.
+ * Inspects the first bytes of a connection for an optional PROXY header, then for TLS or plaintext, and then removes
+ * itself from the pipeline. No frame starts like a PROXY header or a TLS record, because its first byte is the high
+ * byte of a length below 256 MiB.
  *
- * <p>Decides as soon as the bytes that are there allow it, unlike the original, which waits for twelve.
+ * <p>It decides as soon as the received bytes allow, whereas Apache RocketMQ waits for twelve bytes.
  */
 final class Detector extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Detector.class);
@@ -31,7 +32,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
     private static final byte[] PROXY_V2 = {0x0D, 0x0A, 0x0D, 0x0A, 0x00, 0x0D, 0x0A, 0x51, 0x55, 0x49, 0x54, 0x0A};
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private final Announcements connection;
+    private final ProxyListener connection;
     private final Shared shared;
     private final Setup setup;
     private final Admission.Ticket ticket;
@@ -40,10 +41,10 @@ final class Detector extends ChannelInboundHandlerAdapter {
     private boolean refused;
 
     /**
-     * What a server decides connections by.
+     * The server settings that detection uses.
      *
-     * @param proxies whose headers are believed; null for everybody's
-     * @param tlsContext the present one; incomplete while a self-signed certificate is being generated
+     * @param proxies the addresses whose PROXY headers are trusted; null to trust all
+     * @param tlsContext the current context; incomplete while a self-signed certificate is being generated
      */
     record Setup(
             @Nullable AddressList proxies,
@@ -55,39 +56,39 @@ final class Detector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    Detector(Announcements connection, Shared shared, Setup setup, Admission.Ticket ticket) {
+    Detector(ProxyListener connection, Shared shared, Setup setup, Admission.Ticket ticket) {
         this.connection = connection;
         this.shared = shared;
         this.setup = setup;
         this.ticket = ticket;
     }
 
-    /** Receives what a PROXY protocol header says. */
-    interface Announcements {
-        void announced(String peer);
+    /** Receives the source from a PROXY protocol header. */
+    interface ProxyListener {
+        void onProxySource(String peer);
 
-        void announcedNobody();
+        void onProxyWithoutSource();
     }
 
     private enum Match {
         YES,
         NO,
-        PERHAPS
+        INCOMPLETE
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (message instanceof HAProxyMessage announced) {
+        if (message instanceof HAProxyMessage header) {
             try {
-                announced(ctx, announced);
+                readProxyHeader(ctx, header);
             } finally {
-                announced.release();
+                header.release();
             }
             return;
         }
         ByteBuf bytes = (ByteBuf) message;
         if (refused) {
-            // What came in one read with the header.
+            // Discard the bytes that arrived in the same read as the header.
             bytes.release();
             return;
         }
@@ -98,11 +99,11 @@ final class Detector extends ChannelInboundHandlerAdapter {
         }
         if (!bytes.isReadable()) {
             bytes.release();
-        } else if (!proxyDone && matchesProxy(bytes) == Match.PERHAPS) {
+        } else if (!proxyDone && matchesProxy(bytes) == Match.INCOMPLETE) {
             keep(ctx, bytes);
         } else if (!proxyDone && matchesProxy(bytes) == Match.YES) {
             proxyDone = true;
-            if (!isBelieved(ctx.channel().remoteAddress())) {
+            if (!isTrusted(ctx.channel().remoteAddress())) {
                 bytes.release();
                 refuse(ctx, RemotingObserver.Refusal.PROXY, "proxy header from an address that is not in proxyAllow");
                 return;
@@ -115,7 +116,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private boolean isBelieved(SocketAddress proxy) {
+    private boolean isTrusted(SocketAddress proxy) {
         return setup.proxies() == null
                 || (proxy instanceof InetSocketAddress inet
                         && inet.getAddress() != null
@@ -156,20 +157,19 @@ final class Detector extends ChannelInboundHandlerAdapter {
                 return Match.NO;
             }
         }
-        return known == signature.length ? Match.YES : Match.PERHAPS;
+        return known == signature.length ? Match.YES : Match.INCOMPLETE;
     }
 
-    private void announced(ChannelHandlerContext ctx, HAProxyMessage message) {
+    private void readProxyHeader(ChannelHandlerContext ctx, HAProxyMessage message) {
         String address = message.sourceAddress();
         if (address == null || message.sourcePort() == 0) {
-            // LOCAL or UNKNOWN: the proxy speaks for itself, for example to check our health, or hides for whom it
-            // speaks.
-            connection.announcedNobody();
+            // LOCAL or UNKNOWN: the proxy acts on its own behalf, as for a health check, or hides the source.
+            connection.onProxyWithoutSource();
             return;
         }
         String source = Quoted.bounded(address);
-        connection.announced(source + ":" + message.sourcePort());
-        if (!ticket.countForAnnounced(source)) {
+        connection.onProxySource(source + ":" + message.sourcePort());
+        if (!ticket.countForProxySource(source)) {
             refuse(ctx, RemotingObserver.Refusal.TOO_MANY_FROM_PEER, "too many connections from the announced peer");
         }
     }
@@ -178,7 +178,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
         boolean tls = bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE;
         if (!tls && setup.mode() == TlsMode.ENFORCING) {
             bytes.release();
-            refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "plain peer where TLS is a must");
+            refuse(ctx, RemotingObserver.Refusal.TLS_MODE, "plaintext peer, but TLS is required");
             return;
         }
         if (!tls) {
@@ -227,7 +227,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
     /** For another protocol than remoting, whose connection handler logs all failures itself. */
     private void logFailedHandshake(SslHandler tls, SocketAddress peer) {
         var unused = tls.handshakeFuture().addListener(handshake -> {
-            if (!handshake.isSuccess() && shared.noise().allows()) {
+            if (!handshake.isSuccess() && shared.logLimiter().allows()) {
                 LOG.info(
                         "TLS handshake failed peer=[{}] reason=[{}]",
                         peer,
@@ -244,7 +244,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
     private void refuse(ChannelHandlerContext ctx, RemotingObserver.Refusal refusal, String reason) {
         refused = true;
         shared.observer().refused(refusal);
-        if (shared.noise().allows()) {
+        if (shared.logLimiter().allows()) {
             LOG.info("connection refused peer=[{}] reason=[{}]", ctx.channel().remoteAddress(), reason);
         }
         ChannelFuture unused = ctx.close();

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a request to its handler and makes an answer of whatever comes back. Knows no socket, so a server's requests
- * can be driven without one. Thread-safe.
+ * Routes a request to its handler, and turns the result or failure into a response. It does not depend on sockets, so a
+ * server's requests can be run without one. Thread-safe.
  *
- * <p>Remarks of codes 2 and 3 are the original's, because tools show them (source: {@code NettyRemotingAbstract}).
+ * <p>The remarks of codes 2 and 3 are Apache RocketMQ's, because tools show them (source:
+ * {@code NettyRemotingAbstract}).
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -27,21 +28,22 @@ public final class Dispatcher {
             Reply.failed(ResponseCode.SYSTEM_BUSY, "[OVERLOAD]system busy, start flow control for a while");
 
     private final RequestTable table;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     /**
      * Creates a dispatcher for a table.
      *
-     * @param noise bounds the log lines of requests that fail by a fault of this program: a peer may repeat them
+     * @param logLimiter limits the log lines about requests that fail with an internal error, because a peer can repeat
+     *     them
      */
-    public Dispatcher(RequestTable table, LogLimiter noise) {
+    public Dispatcher(RequestTable table, LogLimiter logLimiter) {
         this.table = table;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
-    /** Whether a request is served however often its peer asks. */
-    boolean isBeyondRates(int code) {
-        return table.isBeyondRates(code);
+    /** Whether a request is exempt from its peer's rate limit. */
+    boolean isExemptFromRateLimit(int code) {
+        return table.isExemptFromRateLimit(code);
     }
 
     /** Whether a request may have to wait for a thread. */
@@ -51,30 +53,31 @@ public final class Dispatcher {
     }
 
     /**
-     * Answers a request; handlers that are declared for the event loop run on the calling thread.
+     * Handles a request. Handlers that are registered for the event loop run on the calling thread.
      *
-     * @return completes with the answer, never exceptionally; also for a one-way request, whose answer is not sent
+     * @return completes with the response, never exceptionally. It also completes for a one-way request, whose response
+     *     is not sent
      */
     public CompletionStage<Reply> dispatch(Connection connection, Command command) {
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
-        dispatch(connection, command, answer::complete);
-        return answer;
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        dispatch(connection, command, response::complete);
+        return response;
     }
 
-    /** Gives the answer to {@code sink} exactly once, on the calling thread or any other. */
+    /** Passes the response to {@code sink} exactly once, on the calling thread or any other. */
     void dispatch(Connection connection, Command command, Consumer<Reply> sink) {
         dispatch(connection, command, null, sink);
     }
 
-    /** The same for a request that may be decoded already. Its command then needs no fields. */
+    /** Dispatches a request that may already be decoded. Its command then needs no fields. */
     void dispatch(Connection connection, Command command, @Nullable Request decoded, Consumer<Reply> sink) {
         RequestTable.Route<?> route = table.find(command.code());
         if (route == null) {
-            sink.accept(Reply.failed(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, table.refusalOf(command.code())));
+            sink.accept(Reply.failed(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, table.unsupportedRemark(command.code())));
         } else if (route.gate() == null) {
             enter(route, connection, command, decoded, null, sink);
         } else {
-            // Before the request takes a place in a queue.
+            // Check access before the request takes a slot in a queue.
             String credential;
             try {
                 credential = route.gate().check(connection, command);
@@ -113,7 +116,7 @@ public final class Dispatcher {
             Consumer<Reply> sink) {
         CompletionStage<Reply> stage;
         try {
-            stage = route.answer(connection, command, decoded, credential);
+            stage = route.respond(connection, command, decoded, credential);
         } catch (RuntimeException | Error failure) {
             sink.accept(replyTo(failure, route, connection));
             return;
@@ -134,7 +137,7 @@ public final class Dispatcher {
         }
         return reply != null
                 ? reply
-                : replyTo(new IllegalStateException("the handler gave no answer"), route, connection);
+                : replyTo(new IllegalStateException("the handler returned no response"), route, connection);
     }
 
     private Reply replyTo(Throwable failure, RequestTable.Route<?> route, Connection connection) {
@@ -147,7 +150,7 @@ public final class Dispatcher {
             return BUSY;
         }
         String name = route.spec().name();
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.error("request failed request=[{}] peer=[{}]", name, Quoted.bounded(connection.peer()), cause);
         }
         return Reply.failed(ResponseCode.SYSTEM_ERROR, name + " failed inside the server; its log has the cause");

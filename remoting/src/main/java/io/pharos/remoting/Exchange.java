@@ -4,12 +4,12 @@ import io.pharos.protocol.frame.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler may know besides the typed request.
+ * The context of a request, for its handler.
  *
- * @param connection the request came on; answers need not be written by the handler
+ * @param connection on which the request arrived. The handler does not write the response itself
  * @param command the frame: version, raw fields and body. The body is a view of a network buffer, valid until the
- *     handler's future is complete
- * @param credential name of the one that the request is signed with, as its gate verified; null for none
+ *     handler's future completes
+ * @param credential the name of the credential that signed the request, as verified by the access check; null for none
  */
 public record Exchange(
         Connection connection, Command command, @Nullable String credential) {}

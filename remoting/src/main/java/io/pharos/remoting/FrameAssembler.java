@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into frames. Frames that lie within one read are not copied; one that spans reads is copied
- * once, when its last byte has come. What a length field promises is never allocated before it arrives.
+ * Splits a byte stream into frames. A frame within one read is not copied. A frame that spans reads is copied once,
+ * when its last byte arrives. Memory for a declared length is never allocated before the bytes arrive.
  *
- * <p>Confined to its connection's event loop. Buffers given to it are its own to release.
+ * <p>Confined to its connection's event loop. It takes ownership of the buffers that it receives.
  */
 final class FrameAssembler {
     private static final int LENGTH_FIELD = 4;
@@ -37,23 +37,23 @@ final class FrameAssembler {
         this.budget = budget;
     }
 
-    /** Takes frames one by one. */
+    /** Receives frames one by one. */
     @FunctionalInterface
     interface Sink {
 
         /**
-         * Takes a frame.
+         * Receives a frame.
          *
-         * @param owner holds the bytes; retained by who needs them after the call
+         * @param owner holds the bytes; retain it to use them after the call
          * @param frame from the byte after the length field to the frame's end; reused for the next frame
-         * @return whether the next frame may come now; if not, {@link #resume} continues
+         * @return whether to deliver the next frame now; if not, {@link #resume} continues
          */
         boolean frame(ByteBuf owner, ByteBuffer frame) throws MalformedFrame;
     }
 
-    /** Adds what was read and gives on each frame that is whole. */
+    /** Adds received bytes, and delivers each complete frame. */
     void add(ByteBuf read, Sink sink) throws MalformedFrame {
-        ByteBuf bytes = parts == null && isWasteful(read, read.readableBytes()) ? fitted(read) : read;
+        ByteBuf bytes = parts == null && isWasteful(read, read.readableBytes()) ? compact(read) : read;
         if (stalled != null) {
             stalled.add(bytes);
             count(bytes.capacity());
@@ -62,7 +62,7 @@ final class FrameAssembler {
         process(bytes, sink);
     }
 
-    /** Goes on after a sink that wanted to wait. */
+    /** Resumes after the sink has paused delivery. */
     void resume(Sink sink) throws MalformedFrame {
         ArrayDeque<ByteBuf> waiting = stalled;
         stalled = null;
@@ -83,7 +83,9 @@ final class FrameAssembler {
         }
     }
 
-    /** Bytes that the current frame still lacks; 0 if there is none, or too little of it to count against the budget. */
+    /**
+     * Bytes that the current frame still lacks; 0 if there is none, or too little of it to count against the budget.
+     */
     int missingBytes() {
         return parts != null && reserved > 0 ? Math.max(0, expected - arrived) : 0;
     }
@@ -93,7 +95,7 @@ final class FrameAssembler {
         return stalled != null && !stalled.isEmpty();
     }
 
-    /** Forgets what is incomplete. */
+    /** Releases all buffered bytes. */
     void release() {
         if (stalled != null) {
             stalled.forEach(ByteBuf::release);
@@ -111,10 +113,10 @@ final class FrameAssembler {
                     kept = append(bytes);
                     return;
                 }
-                more = giveJoined(bytes, sink);
+                more = deliverJoined(bytes, sink);
             }
             if (more && holdsFrame(bytes)) {
-                more = giveFrames(bytes, sink);
+                more = deliverFrames(bytes, sink);
             }
             if (more) {
                 kept = append(bytes);
@@ -138,7 +140,7 @@ final class FrameAssembler {
                 && bytes.readableBytes() >= sizeOf(bytes.getInt(bytes.readerIndex()));
     }
 
-    private boolean giveFrames(ByteBuf bytes, Sink sink) throws MalformedFrame {
+    private boolean deliverFrames(ByteBuf bytes, Sink sink) throws MalformedFrame {
         int start = bytes.readerIndex();
         ByteBuffer view = bytes.nioBuffer(start, bytes.readableBytes());
         int offset = 0;
@@ -154,7 +156,7 @@ final class FrameAssembler {
         return more;
     }
 
-    /** Whether the bytes bring the frame in {@link #parts} to its end; learns the frame's size on the way. */
+    /** Whether the bytes complete the frame in {@link #parts}. Reads the frame's size once it is available. */
     private boolean completes(ByteBuf bytes) throws MalformedFrame {
         while (arrived < LENGTH_FIELD && bytes.isReadable()) {
             tail().writeByte(bytes.readByte());
@@ -170,7 +172,7 @@ final class FrameAssembler {
         return arrived + bytes.readableBytes() >= expected;
     }
 
-    private boolean giveJoined(ByteBuf bytes, Sink sink) throws MalformedFrame {
+    private boolean deliverJoined(ByteBuf bytes, Sink sink) throws MalformedFrame {
         List<ByteBuf> collected = held();
         int missing = expected - arrived;
         ByteBuf joined;
@@ -217,8 +219,8 @@ final class FrameAssembler {
     }
 
     /**
-     * Counts what is held against the budget of all connections, once it is more than nearly every connection holds now
-     * and then. It is the sum that counts: a frame may come in parts that are all small.
+     * Counts buffered bytes against the shared budget, once they exceed what nearly every connection holds at times.
+     * The threshold applies to the sum, because a frame may arrive in many small parts.
      */
     private void count(long capacity) throws MalformedFrame {
         weight += capacity;
@@ -232,14 +234,14 @@ final class FrameAssembler {
     }
 
     /**
-     * Whether a buffer is many times what is kept in it: a request that waits keeps the whole. Rare for whole reads, because
-     * buffers follow the size of what is read.
+     * Whether a buffer is many times larger than its content, which matters because a waiting request retains all of
+     * it. This is rare for whole reads, because buffer sizes adapt to the reads.
      */
     private static boolean isWasteful(ByteBuf bytes, int size) {
         return bytes.capacity() > 4 * Math.max(size, SMALL_PART);
     }
 
-    private ByteBuf fitted(ByteBuf bytes) {
+    private ByteBuf compact(ByteBuf bytes) {
         try {
             return allocator.buffer(Math.max(bytes.readableBytes(), SMALL_PART)).writeBytes(bytes);
         } finally {

@@ -8,9 +8,9 @@ import io.pharos.protocol.frame.SerializeType;
 import java.nio.ByteBuffer;
 
 /**
- * Frames to commands and back, between network buffers and {@link FrameCodec}. Thread-safe.
+ * Adapts {@link FrameCodec} to network buffers. Thread-safe.
  *
- * @param type of the headers that are written; both are read
+ * @param type the header format to write; both formats are read
  */
 record FrameFormat(SerializeType type) {
 
@@ -30,7 +30,7 @@ record FrameFormat(SerializeType type) {
         }
     }
 
-    /** Appends what stands in front of a body of so many bytes. */
+    /** Appends the part of a frame that precedes a body of the given size. */
     void encodeHead(Command command, int bodyBytes, ByteBuf out) {
         out.writeBytes(FrameCodec.encodeHead(command, bodyBytes, type));
     }

@@ -3,16 +3,19 @@ package io.pharos.remoting;
 import io.pharos.protocol.frame.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Decides for each request whether its sender may make it. Called on the event loop: never blocks. Thread-safe. */
+/**
+ * The access check that decides whether the sender of a request may make it. Called on the event loop, so it must not
+ * block. Thread-safe.
+ */
 @FunctionalInterface
 public interface Gate {
 
     /**
-     * Lets a request pass or not.
+     * Checks a request.
      *
-     * @return the name of the credential that the request is signed with, for its handler; null when it is not signed, or
-     *     nobody asked
-     * @throws io.pharos.protocol.frame.RequestFailed with the code and remark of the refusal
+     * @return the name of the credential that signed the request, for its handler; null if it is unsigned or no
+     *     signature is required
+     * @throws io.pharos.protocol.frame.RequestFailed with the code and remark of the rejection
      */
     @Nullable
     String check(Connection connection, Command command);

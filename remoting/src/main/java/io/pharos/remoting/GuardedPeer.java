@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of another protocol under the rules of a remoting server. */
-final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, Detector.Announcements {
+final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, Detector.ProxyListener {
     private final Channel channel;
     private final Shared shared;
     private final Admission.Ticket ticket;
     private final long id;
     private volatile String address;
-    private volatile boolean announced;
+    private volatile boolean proxied;
     private volatile boolean hidden;
     private volatile @Nullable Set<String> certificateNames;
     private long resumeNanos;
@@ -37,13 +37,13 @@ final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, 
     }
 
     @Override
-    public void announced(String peer) {
+    public void onProxySource(String peer) {
         address = peer;
-        announced = true;
+        proxied = true;
     }
 
     @Override
-    public void announcedNobody() {
+    public void onProxyWithoutSource() {
         hidden = true;
     }
 
@@ -97,7 +97,7 @@ final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, 
 
     @Override
     public boolean comesFrom(AddressList allowed) {
-        return !hidden && ChannelConnection.isListed(allowed, channel, address, announced);
+        return !hidden && ChannelConnection.isListed(allowed, channel, address, proxied);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Answers one kind of request. Where it runs is said when it is entered in a {@link RequestTable}.
+ * Handles one type of request. Its entry in the {@link RequestTable} determines the thread on which it runs.
  *
  * @param <Q> the request's record
  */
@@ -18,27 +18,28 @@ import java.util.function.Predicate;
 public interface Handler<Q extends Request> {
 
     /**
-     * Answers a request.
+     * Handles a request.
      *
-     * @return the answer, now or later; a {@link io.pharos.protocol.frame.RequestFailed}, thrown or in the stage,
-     *     becomes its code and remark, anything else a SYSTEM_ERROR with a log line
+     * @return the response, now or later. A {@link io.pharos.protocol.frame.RequestFailed}, thrown or in the stage,
+     *     becomes its code and remark. Any other failure is logged and becomes SYSTEM_ERROR
      */
     CompletionStage<Reply> handle(Q request, Exchange exchange);
 
-    /** A handler that has its answer at once. */
-    static <Q extends Request> Handler<Q> answering(BiFunction<Q, Exchange, Reply> answer) {
-        return (request, exchange) -> CompletableFuture.completedFuture(answer.apply(request, exchange));
+    /** Creates a handler that responds synchronously. */
+    static <Q extends Request> Handler<Q> answering(BiFunction<Q, Exchange, Reply> responder) {
+        return (request, exchange) -> CompletableFuture.completedFuture(responder.apply(request, exchange));
     }
 
     /**
-     * A handler that runs where it is called as long as it need not wait there.
+     * Creates a handler that runs on the calling thread unless the request would block.
      *
-     * @param executor runs it for requests that do
-     * @param waits whether a request has to wait, as for the disk; asked for each, so it must be cheap
+     * @param executor runs the handler for requests that would block
+     * @param wouldBlock whether a request would block, for example on the disk. It is tested for each request, so it
+     *     must be cheap
      */
-    static <Q extends Request> Handler<Q> handingOver(Executor executor, Predicate<Q> waits, Handler<Q> handler) {
+    static <Q extends Request> Handler<Q> handingOver(Executor executor, Predicate<Q> wouldBlock, Handler<Q> handler) {
         return (request, exchange) ->
-                waits.test(request) ? on(executor, handler, request, exchange) : handler.handle(request, exchange);
+                wouldBlock.test(request) ? on(executor, handler, request, exchange) : handler.handle(request, exchange);
     }
 
     private static <Q extends Request> CompletionStage<Reply> on(

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The connections of one event loop, looked over now and then for idle ones: a stamp per connection instead of a timer
- * each. Confined to its event loop.
+ * Periodically scans the connections of one event loop for idle ones, which needs only a timestamp per connection
+ * instead of a timer. Confined to its event loop.
  */
 final class IdleSweep {
     private final List<ConnectionHandler> connections = new ArrayList<>();
@@ -28,15 +28,15 @@ final class IdleSweep {
         }
     }
 
-    /** Closes those that were quiet for longer than the idle time. */
+    /** Closes the connections that were inactive for longer than the idle time. */
     void sweep(long nowNanos, long idleNanos) {
-        // Backwards, because a removal puts the last one, which was seen already, in the place of the removed.
+        // Iterate backwards, because a removal moves the last element, which was already visited, into the gap.
         for (int i = connections.size() - 1; i >= 0; i--) {
             connections.get(i).closeIfIdle(nowNanos, idleNanos);
         }
     }
 
-    /** Each connection, safe against its removal. */
+    /** A snapshot of the connections, so that they can be removed during iteration. */
     List<ConnectionHandler> all() {
         return List.copyOf(connections);
     }

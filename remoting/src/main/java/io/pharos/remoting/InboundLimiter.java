@@ -5,10 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Back-pressure for large frames, shared by all connections of a server. Once incomplete frames and large requests
- * in progress exceed a threshold, a connection needs a permit to read the rest of its frame. Permits and requests in
- * progress share another such amount, in FIFO order, so some frames always complete. The threshold is at most a quarter of
- * the budget for incomplete frames; the rest absorbs the last read of each paused connection. Thread-safe.
+ * Back-pressure for large frames, shared by all connections of a server. Once incomplete frames and large requests in
+ * progress exceed a threshold, a connection needs a permit to read the rest of its frame. Permits and requests in
+ * progress share another such amount, in FIFO order, so some frames always complete. The threshold is at most a quarter
+ * of the budget for incomplete frames; the rest absorbs the last read of each paused connection. Thread-safe.
  */
 final class InboundLimiter {
     /** Keeps the requests in progress below the 64 MiB of unflushed data at which a broker rejects sends. */

@@ -69,7 +69,7 @@ final class InboundThrottle {
     /** Closes a connection that keeps others waiting because its frame makes too little progress. */
     void closeIfStalled(long nowNanos) {
         if (permit != null && !paused && nowNanos - progressNanos > PERMIT_TIMEOUT_NANOS && limiter.hasWaiters()) {
-            if (shared.noise().allows()) {
+            if (shared.logLimiter().allows()) {
                 LOG.warn(
                         "slow sender closed, its incomplete frame blocked other connections peer=[{}]",
                         connection.peer());
@@ -93,6 +93,6 @@ final class InboundThrottle {
 
     private void setPaused(boolean value) {
         paused = value;
-        connection.followReading();
+        connection.updateAutoRead();
     }
 }

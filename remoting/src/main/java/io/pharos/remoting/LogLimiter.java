@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a few log lines through per period, so that a hostile peer can't fill the disk. What was left out is told, as a
- * number, when the next line of a later period comes. Thread-safe; two threads at the turn of a period may let one line
- * more through.
+ * Allows a few log lines per period, so that a hostile peer cannot fill the disk. The number of suppressed lines is
+ * logged with the first line of a later period. Thread-safe; two threads at a period boundary may let one extra line
+ * through.
  */
 public final class LogLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(LogLimiter.class);
@@ -22,11 +22,11 @@ public final class LogLimiter {
     private final AtomicLong lines = new AtomicLong();
 
     /**
-     * Creates one.
+     * Creates a limiter.
      *
-     * @param what the lines are about, for the line that tells how many were left out
-     * @param period after which lines are counted anew
-     * @param linesPerPeriod lines at most in one period
+     * @param what the subject of the lines, for the line that reports how many were suppressed
+     * @param period after which the count restarts
+     * @param linesPerPeriod the maximum number of lines in one period
      */
     public LogLimiter(Clock clock, String what, Duration period, int linesPerPeriod) {
         this.clock = clock;
@@ -41,9 +41,9 @@ public final class LogLimiter {
         long now = clock.monotonicNanos();
         long start = periodStart.get();
         if (now - start >= periodNanos && periodStart.compareAndSet(start, now)) {
-            long leftOut = lines.getAndSet(0) - linesPerPeriod;
-            if (leftOut > 0) {
-                LOG.warn("log lines left out about=[{}] lines=[{}]", what, leftOut);
+            long suppressed = lines.getAndSet(0) - linesPerPeriod;
+            if (suppressed > 0) {
+                LOG.warn("log lines left out about=[{}] lines=[{}]", what, suppressed);
             }
         }
         return lines.incrementAndGet() <= linesPerPeriod;

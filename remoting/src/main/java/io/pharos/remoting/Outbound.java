@@ -6,18 +6,18 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Something that another thread wants done on a connection's event loop: a link of an intrusive list. */
+/** Work that another thread passes to a connection's event loop. It is a node of an intrusive list. */
 final class Outbound {
-    /** Follows the last one; marks a connection that takes no more. */
+    /** The sentinel that marks a connection which accepts no more items. */
     static final Outbound CLOSED = new Outbound(null, null, null, null);
 
     final @Nullable Command command;
 
-    /** The command's body, when it is not its own; whoever takes the item lets go of it. */
+    /** The command's zero-copy body, if it has one. The consumer of the item must release it. */
     final @Nullable LentBody lent;
 
-    /** The request that it answers; null for none. */
-    final @Nullable RequestRun answered;
+    /** The request that this item completes; null for none. */
+    final @Nullable RequestRun request;
 
     final @Nullable CompletableFuture<Void> written;
 
@@ -27,30 +27,30 @@ final class Outbound {
     private Outbound(
             @Nullable Command command,
             @Nullable LentBody lent,
-            @Nullable RequestRun answered,
+            @Nullable RequestRun request,
             @Nullable CompletableFuture<Void> written) {
         this.command = command;
         this.lent = lent;
-        this.answered = answered;
+        this.request = request;
         this.written = written;
     }
 
-    /** An answer to an accepted request; null when it was one-way. */
-    static Outbound answer(RequestRun answered, @Nullable Command command, @Nullable LentBody lent) {
-        return new Outbound(command, lent, answered, null);
+    /** The response to an accepted request. The command is null if the request was one-way. */
+    static Outbound response(RequestRun request, @Nullable Command command, @Nullable LentBody lent) {
+        return new Outbound(command, lent, request, null);
     }
 
-    /** A request of this process whose answer is awaited elsewhere. */
+    /** An outgoing request, whose response is awaited elsewhere. */
     static Outbound call(Command command) {
         return new Outbound(command, null, null, null);
     }
 
-    /** A one-way request; the future hears when it was written. */
-    static Outbound notice(Command command, CompletableFuture<Void> written) {
+    /** A one-way request. The future completes when it has been written. */
+    static Outbound oneWay(Command command, CompletableFuture<Void> written) {
         return new Outbound(command, null, null, written);
     }
 
-    /** It is not sent. */
+    /** Drops the item without sending it. */
     void fail(String reason) {
         if (lent != null) {
             lent.release();
@@ -60,7 +60,7 @@ final class Outbound {
         }
     }
 
-    /** The list from {@code last} back to the first, turned round: first in front. */
+    /** Reverses the list that starts at {@code last}, so that the oldest item comes first. */
     static Outbound inOrder(Outbound last) {
         Outbound front = last;
         Outbound rest = last.next;

@@ -15,37 +15,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a connection sends: commands that are ready at the same time go into one buffer, written and flushed once. Confined
- * to the channel's event loop.
+ * The output of a connection. Commands that are ready at the same time share one buffer, which is written and flushed
+ * once. Confined to the channel's event loop.
  */
 final class Output {
     private static final Logger LOG = LoggerFactory.getLogger(Output.class);
     private static final int FIRST_BATCH = 1024;
     private static final int FULL_BATCH = 64 * 1024;
 
-    private static final Reply UNWRITABLE =
-            Reply.failed(ResponseCode.SYSTEM_ERROR, "the answer does not fit a frame; the server's log has the cause");
+    private static final Reply UNWRITABLE = Reply.failed(
+            ResponseCode.SYSTEM_ERROR, "the response does not fit a frame; the server's log has the cause");
 
     private final ConnectionHandler handler;
     private final Shared shared;
-    private final Uptake uptake;
+    private final OutboundMonitor monitor;
 
     private @Nullable ByteBuf batch;
     private int batchHint = FIRST_BATCH;
     private boolean unflushed;
 
     /**
-     * Has nothing to send yet.
+     * Creates an empty output.
      *
-     * @param handler hears when something was written, and when the peer does not take it
+     * @param handler is notified of each write, and of a peer that does not read
      */
-    Output(ConnectionHandler handler, Shared shared, Uptake uptake) {
+    Output(ConnectionHandler handler, Shared shared, OutboundMonitor monitor) {
         this.handler = handler;
         this.shared = shared;
-        this.uptake = uptake;
+        this.monitor = monitor;
     }
 
-    /** Puts a command into the batch; false when it fits no frame. What was lent is let go of in any case, perhaps later. */
+    /**
+     * Adds a command to the batch. Returns false if it does not fit into a frame. A zero-copy body is always released,
+     * possibly later.
+     */
     boolean add(ChannelHandlerContext ctx, Command command, @Nullable LentBody lent) {
         ByteBuf out = batch;
         if (out == null) {
@@ -59,11 +62,11 @@ final class Output {
             fits = encode(command, out);
         } else {
             shared.format().encodeHead(command, lent.bytes(), out);
-            if (LentWrite.isWorthIt(lent)) {
+            if (ZeroCopyWrite.isWorthwhile(lent)) {
                 write(ctx);
-                LentWrite.write(ctx, lent, uptake);
+                ZeroCopyWrite.write(ctx, lent, monitor);
             } else {
-                LentWrite.copy(lent, out);
+                ZeroCopyWrite.copy(lent, out);
             }
         }
         if (batch != null && out.readableBytes() >= FULL_BATCH) {
@@ -81,20 +84,20 @@ final class Output {
         if (unflushed) {
             unflushed = false;
             ctx.flush();
-            if (!uptake.leavesRoom(ctx.channel())) {
+            if (!monitor.reserveQueuedBytes(ctx.channel())) {
                 handler.closeSlowReader();
             }
         }
     }
 
-    /** Tells those who wait for it when all that was flushed has left. */
-    void confirm(ChannelHandlerContext ctx, List<CompletableFuture<Void>> notices) {
+    /** Completes the futures once all flushed output has been written to the socket. */
+    void confirm(ChannelHandlerContext ctx, List<CompletableFuture<Void>> futures) {
         ctx.writeAndFlush(ctx.alloc().buffer(0)).addListener(done -> {
-            for (CompletableFuture<Void> notice : notices) {
+            for (CompletableFuture<Void> future : futures) {
                 if (done.isSuccess()) {
-                    notice.complete(null);
+                    future.complete(null);
                 } else {
-                    notice.completeExceptionally(
+                    future.completeExceptionally(
                             new IOException("not sent to " + handler.peer() + ": " + done.cause(), done.cause()));
                 }
             }
@@ -103,7 +106,7 @@ final class Output {
 
     /** Drops what was not written. */
     void end() {
-        uptake.end();
+        monitor.end();
         if (batch != null) {
             batch.release();
             batch = null;
@@ -116,8 +119,8 @@ final class Output {
             shared.format().encode(command, out);
             return true;
         } catch (IllegalArgumentException tooLong) {
-            // What was promised an answer gets one; a call of ours fails by its timeout.
-            if (shared.noise().allows()) {
+            // Every request must get a response. An outgoing call fails by its timeout.
+            if (shared.logLimiter().allows()) {
                 LOG.error("command can't be written peer=[{}] code=[{}]", handler.peer(), command.code(), tooLong);
             }
             out.writerIndex(start);
@@ -139,7 +142,7 @@ final class Output {
         handler.written(shared.clock().monotonicNanos());
         unflushed = true;
         ChannelFuture unused = ctx.write(out, ctx.voidPromise());
-        if (Uptake.queuedBytes(ctx.channel()) > shared.limits().maxQueuedBytes()) {
+        if (OutboundMonitor.queuedBytes(ctx.channel()) > shared.limits().maxQueuedBytes()) {
             handler.closeSlowReader();
         }
     }

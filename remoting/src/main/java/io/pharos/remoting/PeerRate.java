@@ -5,24 +5,24 @@ import io.pharos.protocol.frame.ResponseCode;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What all connections of one peer address may ask and send in a second, together. Thread-safe. */
+/** The request and byte rate limits that all connections of one peer address share. Thread-safe. */
 final class PeerRate {
-    private static final long TELL_EVERY_NANOS = 60_000_000_000L;
+    private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
     private final String peer;
     private final Limits limits;
     private final @Nullable TokenBucket requests;
     private final @Nullable TokenBucket bytes;
-    private final AtomicLong toldNanos;
+    private final AtomicLong loggedNanos;
 
-    /** Connections that share it. Read and written under the lock of {@link PeerRates}'s entry alone. */
+    /** The number of connections that share it. Accessed only under the lock of its entry in {@link PeerRates}. */
     int users;
 
     /**
-     * The bounds of every peer; zero stands for none.
+     * The limits for every peer; zero means unlimited.
      *
-     * @param requests in a second
-     * @param bytes in a second
+     * @param requests per second
+     * @param bytes per second
      */
     record Limits(int requests, long bytes) {
         static final String REQUESTS_KEY = "maxRequestsPerSecondPerPeer";
@@ -38,10 +38,10 @@ final class PeerRate {
         this.limits = limits;
         this.requests = limits.requests() > 0 ? new TokenBucket(limits.requests(), nowNanos) : null;
         this.bytes = limits.bytes() > 0 ? new TokenBucket(limits.bytes(), nowNanos) : null;
-        this.toldNanos = new AtomicLong(nowNanos - TELL_EVERY_NANOS);
+        this.loggedNanos = new AtomicLong(nowNanos - LOG_INTERVAL_NANOS);
     }
 
-    /** The address, and through whom it was announced if it was. */
+    /** The peer's address, together with that of its proxy if it has one. */
     String peer() {
         return peer;
     }
@@ -55,27 +55,27 @@ final class PeerRate {
         return requests == null || requests.take(nowNanos);
     }
 
-    /** Counts bytes that were read; nanoseconds until more should be, zero or less for now. */
+    /** Counts received bytes. Returns the nanoseconds until reading may resume; zero or less for immediately. */
     long read(int count, long nowNanos) {
         return bytes == null ? 0 : bytes.charge(count, nowNanos);
     }
 
-    /** Whether it makes no difference to a new one. */
+    /** Whether both buckets are full, so that this state equals a new one. */
     boolean isUnused(long nowNanos) {
         return (requests == null || requests.isFull(nowNanos)) && (bytes == null || bytes.isFull(nowNanos));
     }
 
-    /** Whether it is time for a line in the log; true once a minute. */
-    boolean isToBeTold(long nowNanos) {
-        long told = toldNanos.get();
-        return nowNanos - told >= TELL_EVERY_NANOS && toldNanos.compareAndSet(told, nowNanos);
+    /** Whether to log that the peer is over its limit. True at most once a minute. */
+    boolean shouldLog(long nowNanos) {
+        long logged = loggedNanos.get();
+        return nowNanos - logged >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(logged, nowNanos);
     }
 
-    /** The answer to a request that is one too many. */
+    /** The response to a request over the limit. */
     Reply refusal() {
         return Reply.failed(
                 ResponseCode.SYSTEM_BUSY,
                 "too many requests from " + peer + ": more than " + limits.requests()
-                        + " in a second; ask less often, or raise " + Limits.REQUESTS_KEY + " at this server");
+                        + " in a second; send fewer, or raise " + Limits.REQUESTS_KEY + " at this server");
     }
 }

@@ -5,56 +5,56 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The rates of all peer addresses that have connections, and of those whose last connection left with something used up:
- * coming back does not make a rate new. The latter are kept until they have recovered, a second for requests; in case of
- * very many, only so many are. Thread-safe.
+ * The rate state of all connected peer addresses. The state of a disconnected peer is retained until its buckets have
+ * refilled, which takes a second for requests, so that reconnecting does not reset a limit. The number of retained
+ * entries is bounded. Thread-safe.
  */
 final class PeerRates {
-    /** About 300 bytes each. An attacker with more addresses than that gains nothing from new rates for old addresses. */
-    static final int MOST_LEFT_BEHIND = 50_000;
+    /** An entry has about 300 bytes. An attacker with more addresses than this gains nothing from a reset limit. */
+    static final int MAX_RETAINED = 50_000;
 
     private final PeerRate.Limits limits;
     private final Clock clock;
     private final ConcurrentHashMap<String, PeerRate> byPeer = new ConcurrentHashMap<>();
-    private final AtomicInteger leftBehind = new AtomicInteger();
+    private final AtomicInteger retained = new AtomicInteger();
 
     PeerRates(PeerRate.Limits limits, Clock clock) {
         this.limits = limits;
         this.clock = clock;
     }
 
-    /** The rate of a peer, for one more connection. */
+    /** Returns the rate state of a peer, and counts one more connection for it. */
     PeerRate join(String peer) {
         return byPeer.compute(peer, (name, present) -> {
             PeerRate rate = present;
             if (rate == null) {
                 rate = new PeerRate(name, limits, clock.monotonicNanos());
             } else if (rate.users == 0) {
-                leftBehind.decrementAndGet();
+                retained.decrementAndGet();
             }
             rate.users++;
             return rate;
         });
     }
 
-    /** Ends one connection's share in a rate. */
+    /** Counts one connection less for a rate state. */
     void leave(PeerRate left) {
         byPeer.computeIfPresent(left.peer(), (name, rate) -> {
             rate.users--;
             if (rate.users > 0) {
                 return rate;
             }
-            if (rate.isUnused(clock.monotonicNanos()) || leftBehind.get() >= MOST_LEFT_BEHIND) {
+            if (rate.isUnused(clock.monotonicNanos()) || retained.get() >= MAX_RETAINED) {
                 return null;
             }
-            leftBehind.incrementAndGet();
+            retained.incrementAndGet();
             return rate;
         });
     }
 
-    /** Forgets those that nobody uses and that have recovered. */
+    /** Removes the entries that have no connection and whose buckets have refilled. */
     void sweep() {
-        if (leftBehind.get() == 0) {
+        if (retained.get() == 0) {
             return;
         }
         long now = clock.monotonicNanos();
@@ -63,13 +63,13 @@ final class PeerRates {
                 if (rate.users > 0 || !rate.isUnused(now)) {
                     return rate;
                 }
-                leftBehind.decrementAndGet();
+                retained.decrementAndGet();
                 return null;
             });
         }
     }
 
-    /** Rates that are kept. */
+    /** The number of entries. */
     int size() {
         return byPeer.size();
     }

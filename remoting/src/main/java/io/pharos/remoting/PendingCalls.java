@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of this process on one connection that wait for their answers, by opaque. Thread-safe. */
+/** The outgoing calls on one connection that wait for their responses, by opaque. Thread-safe. */
 final class PendingCalls {
     private final ConcurrentHashMap<Integer, CompletableFuture<Command>> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger nextOpaque = new AtomicInteger();
@@ -29,24 +29,24 @@ final class PendingCalls {
     }
 
     /**
-     * Enters a call, which ends with its answer, its timeout or the connection.
+     * Registers a call. It ends with its response, its timeout or the close of the connection.
      *
-     * @throws RejectedExecutionException when the scheduler takes no more tasks; then nothing was entered
+     * @throws RejectedExecutionException if the scheduler accepts no more tasks; the call is then not registered
      */
-    CompletableFuture<Command> enter(int opaque, Duration timeout, Scheduler scheduler, String peer) {
-        CompletableFuture<Command> answer = new CompletableFuture<>();
+    CompletableFuture<Command> register(int opaque, Duration timeout, Scheduler scheduler, String peer) {
+        CompletableFuture<Command> response = new CompletableFuture<>();
         if (outstanding.incrementAndGet() > limit) {
             outstanding.decrementAndGet();
-            answer.completeExceptionally(
-                    new IOException("call to " + peer + " refused: " + limit + " calls wait for answers already"));
-            return answer;
+            response.completeExceptionally(
+                    new IOException("call to " + peer + " refused: " + limit + " calls wait for responses already"));
+            return response;
         }
-        waiting.put(opaque, answer);
+        waiting.put(opaque, response);
         Scheduler.Cancellation expiry;
         try {
             expiry = scheduler.schedule(timeout, () -> {
                 if (take(opaque) != null) {
-                    answer.completeExceptionally(
+                    response.completeExceptionally(
                             new TimeoutException("no answer from " + peer + " within " + timeout.toMillis() + " ms"));
                 }
             });
@@ -54,21 +54,21 @@ final class PendingCalls {
             CompletableFuture<Command> unusedEntry = take(opaque);
             throw closed;
         }
-        CompletableFuture<Command> unused = answer.whenComplete((given, failure) -> expiry.cancel());
+        CompletableFuture<Command> unused = response.whenComplete((given, failure) -> expiry.cancel());
         IOException gone = ended;
         if (gone != null) {
             fail(opaque, gone);
         }
-        return answer;
+        return response;
     }
 
-    /** Gives an answer to its call; false when none waits for it. */
-    boolean complete(Command answer) {
-        CompletableFuture<Command> call = take(answer.opaque());
-        return call != null && call.complete(answer);
+    /** Completes the call for this response. Returns false if there is none. */
+    boolean complete(Command response) {
+        CompletableFuture<Command> call = take(response.opaque());
+        return call != null && call.complete(response);
     }
 
-    /** Ends every call, and those that come later. */
+    /** Fails all pending and future calls. */
     void end(IOException reason) {
         ended = reason;
         for (Integer opaque : waiting.keySet()) {

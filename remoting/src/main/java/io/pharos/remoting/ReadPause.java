@@ -55,7 +55,7 @@ final class ReadPause {
         if (!wasActive) {
             sinceNanos = shared.clock().monotonicNanos();
             if (channel.isActive()) {
-                connection.followReading();
+                connection.updateAutoRead();
             }
             pollLater();
         }
@@ -80,7 +80,7 @@ final class ReadPause {
 
     private void poll() {
         long now = shared.clock().monotonicNanos();
-        connection.silencedByUs(now);
+        connection.markActiveWhilePaused(now);
         if (draining && (!assembler.holdsBytes() || now - closedNanos >= MAX_DRAIN_NANOS)) {
             endDraining();
         } else if (condition != null && now - sinceNanos < MAX_NANOS && condition.getAsBoolean()) {
@@ -106,7 +106,7 @@ final class ReadPause {
     }
 
     private void endDraining() {
-        if (assembler.holdsBytes() && shared.noise().allows()) {
+        if (assembler.holdsBytes() && shared.logLimiter().allows()) {
             LOG.warn(
                     "one-way requests of a closed connection lost, it was over its quota peer=[{}]", connection.peer());
         }

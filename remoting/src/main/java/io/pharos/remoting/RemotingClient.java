@@ -34,8 +34,8 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls other servers: one connection per address, made when it is needed, shared by all calls, made anew after it was
- * lost. Thread-safe; nothing blocks, so a slow peer does not hold up calls to another.
+ * Calls other servers. It opens one connection per address on demand, shares it among all calls, and reconnects after a
+ * loss. Thread-safe. Nothing blocks, so a slow peer does not delay calls to another.
  */
 public final class RemotingClient implements AutoCloseable {
     private static final Duration NEVER_IDLE = Duration.ofDays(365);
@@ -55,7 +55,7 @@ public final class RemotingClient implements AutoCloseable {
     /**
      * Creates a client whose peers may not send requests.
      *
-     * @throws IOException when a TLS file can't be used
+     * @throws IOException when a TLS file cannot be used
      */
     public RemotingClient(String name, RemotingClientConfig config, Clock clock, Scheduler scheduler)
             throws IOException {
@@ -63,10 +63,10 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     /**
-     * Creates a client that nobody listens to.
+     * Creates a client without connection listeners.
      *
      * @param name prefix of the threads' names
-     * @param table answers requests that peers send over the client's connections
+     * @param table handles requests that peers send over the client's connections
      * @throws IOException when a TLS file can't be used
      */
     public RemotingClient(
@@ -79,8 +79,8 @@ public final class RemotingClient implements AutoCloseable {
      * Creates a client.
      *
      * @param name prefix of the threads' names
-     * @param table answers requests that peers send over the client's connections
-     * @param listeners hear of the client's connections, in this order
+     * @param table handles requests that peers send over the client's connections
+     * @param listeners are notified of the client's connections, in this order
      * @throws IOException when a TLS file can't be used
      */
     public RemotingClient(
@@ -119,12 +119,12 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request and waits for its answer without blocking.
+     * Sends a request without blocking.
      *
-     * @param address {@code host:port}, the host ending at the last colon
-     * @param timeout over connecting, sending and waiting; positive
-     * @return the answer whatever its code; {@link TimeoutException}, or {@link IOException} when there is no connection
-     *     or it ends first
+     * @param address {@code host:port}, split at the last colon
+     * @param timeout covers connecting, sending and waiting; positive
+     * @return the response, whatever its code. Fails with {@link TimeoutException}, or with {@link IOException} if
+     *     there is no connection or it closes first
      */
     public CompletableFuture<Command> call(String address, Request request, Duration timeout) {
         CompletableFuture<ChannelConnection> connecting = connection(address);
@@ -133,28 +133,28 @@ public final class RemotingClient implements AutoCloseable {
             return ready.call(request, timeout);
         }
         long deadline = shared.clock().monotonicNanos() + timeout.toNanos();
-        CompletableFuture<Command> answer = new CompletableFuture<>();
+        CompletableFuture<Command> response = new CompletableFuture<>();
         Scheduler.Cancellation expiry = shared.scheduler()
                 .schedule(
                         timeout,
-                        () -> answer.completeExceptionally(new TimeoutException("no connection to "
+                        () -> response.completeExceptionally(new TimeoutException("no connection to "
                                 + Quoted.bounded(address) + " within " + timeout.toMillis() + " ms")));
         CompletableFuture<ChannelConnection> unused = connecting.whenComplete((connection, failure) -> {
             expiry.cancel();
             long left = deadline - shared.clock().monotonicNanos();
             if (connection == null) {
-                answer.completeExceptionally(rootOf(failure));
-            } else if (!answer.isDone()) {
+                response.completeExceptionally(rootOf(failure));
+            } else if (!response.isDone()) {
                 CompletableFuture<Command> unusedCall = connection
                         .call(request, Duration.ofNanos(Math.max(1, left)))
-                        .whenComplete((given, failed) -> complete(answer, given, failed));
+                        .whenComplete((result, failed) -> complete(response, result, failed));
             }
         });
-        return answer;
+        return response;
     }
 
     /**
-     * Sends a request to which no answer comes.
+     * Sends a one-way request.
      *
      * @param address {@code host:port}
      * @return completes when the bytes were handed to the operating system, else fails with {@link IOException}
@@ -165,19 +165,19 @@ public final class RemotingClient implements AutoCloseable {
             if (connection == null) {
                 written.completeExceptionally(rootOf(failure));
             } else {
-                CompletableFuture<Void> unusedNotice =
+                CompletableFuture<Void> unusedWrite =
                         connection.notify(request).whenComplete((done, failed) -> complete(written, null, failed));
             }
         });
         return written;
     }
 
-    /** The shared connection to an address, made when there is none; fails with {@link IOException}. */
+    /** Returns the shared connection to an address, and opens it if necessary. Fails with {@link IOException}. */
     public CompletableFuture<Connection> connect(String address) {
         return connection(address).thenApply(connection -> connection);
     }
 
-    /** Closes all connections, failing the calls that wait, and ends the threads. Does nothing the second time. */
+    /** Closes all connections, fails the pending calls and stops the threads. Idempotent. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -203,10 +203,10 @@ public final class RemotingClient implements AutoCloseable {
             return CompletableFuture.failedFuture(new IOException("the client is closed"));
         }
         CompletableFuture<ChannelConnection> fresh = new CompletableFuture<>();
-        boolean mine = present == null
+        boolean registered = present == null
                 ? connections.putIfAbsent(address, fresh) == null
                 : connections.replace(address, present, fresh);
-        if (!mine) {
+        if (!registered) {
             return connection(address);
         }
         CompletableFuture<ChannelConnection> unused = fresh.whenComplete((connection, failure) -> {
@@ -309,7 +309,7 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     private static boolean isUsable(CompletableFuture<ChannelConnection> connecting) {
-        // In this order: it may be ready a moment later.
+        // Check this first, because the future may complete between the two checks.
         if (!connecting.isDone()) {
             return true;
         }

@@ -1,55 +1,55 @@
 package io.pharos.remoting;
 
 /**
- * Counts what a server or client does: the seam for metrics. Called on event loops and workers at once, for each
- * request: implementations are thread-safe, never block and never throw.
+ * The metrics hook of a server or client. It is called for each request, concurrently on event loops and workers, so
+ * implementations must be thread-safe, and must not block or throw.
  */
 public interface RemotingObserver {
     /** Counts nothing. */
     RemotingObserver NONE = new RemotingObserver() {};
 
     /**
-     * A request was answered, or a one-way request was done.
+     * A request got its response, or a one-way request completed.
      *
      * @param code of the request
-     * @param result code of the answer, see {@link io.pharos.protocol.frame.ResponseCode}
-     * @param oneWay whether the peer wants no answer
-     * @param nanos from the read of the request to its answer
+     * @param result the response code; see {@link io.pharos.protocol.frame.ResponseCode}
+     * @param oneWay whether the request is one-way
+     * @param nanos from reading the request to its response
      */
     default void answered(int code, int result, boolean oneWay, long nanos) {}
 
     /** A connection was accepted. */
     default void connected() {}
 
-    /** A connection that was accepted is gone. */
+    /** An accepted connection has closed. */
     default void disconnected(CloseCause cause) {}
 
-    /** A connection was closed at once. */
+    /** A connection was rejected. */
     default void refused(Refusal refusal) {}
 
-    /** Bytes that are no frame came; the connection is closed. */
+    /** A malformed frame arrived, and the connection is closed. */
     default void malformed() {}
 
-    /** A request was not served, because its peer asks too often; {@link #answered} hears of it too. */
+    /** A request was rejected by its peer's rate limit. {@link #answered} is called for it too. */
     default void requestLimited() {}
 
-    /** A connection is not read for a while, because its peer sends too much. */
+    /** Reading from a connection was paused, because its peer exceeded the byte rate limit. */
     default void readingHeldUp() {}
 
-    /** Tells another one, too, after this one. */
+    /** Returns an observer that notifies this one and then the other. */
     default RemotingObserver and(RemotingObserver other) {
-        return new TwoObservers(this, other);
+        return new CompositeObserver(this, other);
     }
 
-    /** Why a connection was closed at once. */
+    /** Why a connection was rejected. */
     enum Refusal {
         /** The limit over all connections was reached. */
         TOO_MANY,
         /** The limit for one peer address was reached. */
         TOO_MANY_FROM_PEER,
-        /** A proxy's header from somebody whose headers are not believed. */
+        /** A PROXY header came from an untrusted address. */
         PROXY,
-        /** A TLS peer where TLS is off or has no certificate, or a plain peer where TLS is a must. */
+        /** A TLS peer where TLS is disabled or has no certificate, or a plaintext peer where TLS is required. */
         TLS_MODE
     }
 }

@@ -41,10 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on one port and answers requests from a {@link RequestTable}. Thread-safe.
+ * Listens on one port and serves the requests of a {@link RequestTable}. Thread-safe.
  *
- * <p>A request is decoded, and answered when its handler allows, on the event loop of its connection. See
- * {@link #stop} for how it ends.
+ * <p>A request is decoded on the event loop of its connection, and handled there if its handler allows that. See
+ * {@link #stop} for the shutdown sequence.
  */
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
@@ -56,7 +56,7 @@ public final class RemotingServer implements AutoCloseable {
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
     private static final Duration LINGER = Duration.ofSeconds(1);
-    private static final Duration LONGEST_SWEEP_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MAX_SWEEP_PERIOD = Duration.ofSeconds(1);
 
     private final RemotingServerConfig config;
     private final Shared shared;
@@ -72,7 +72,7 @@ public final class RemotingServer implements AutoCloseable {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Accept accept;
     private final Channel listening;
-    private final @Nullable Channel listeningToo;
+    private final @Nullable Channel secondListener;
 
     private RemotingServer(Builder builder) throws IOException {
         config = builder.config;
@@ -107,7 +107,7 @@ public final class RemotingServer implements AutoCloseable {
                         config.proxies(), tlsConfig == null ? TlsMode.DISABLED : tlsConfig.mode(), tls::current, null),
                 tls);
         Transport transport = Transport.best();
-        // A thread of its own, so that a crowd does not wait in the system's queue, which drops what it cannot hold.
+        // A dedicated thread, so that a burst of connections does not overflow the kernel's accept queue.
         acceptor = transport.newGroup(builder.name + "-accept", 1);
         group = transport.newGroup(builder.name, config.threads());
         for (EventExecutor loop : group) {
@@ -116,7 +116,7 @@ public final class RemotingServer implements AutoCloseable {
         try {
             ServerBootstrap bootstrap = bootstrap(transport);
             listening = bind(bootstrap, config.listenPort());
-            listeningToo = builder.secondPort > 0 ? bindToo(bootstrap, builder.secondPort) : null;
+            secondListener = builder.secondPort > 0 ? bindSecondPort(bootstrap, builder.secondPort) : null;
         } catch (IOException | RuntimeException failure) {
             tasks.forEach(Scheduler.Cancellation::cancel);
             Future<?> unused = acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -125,7 +125,7 @@ public final class RemotingServer implements AutoCloseable {
         }
         Duration eighth = config.idle().dividedBy(8);
         tasks.add(shared.scheduler()
-                .every(eighth.compareTo(LONGEST_SWEEP_PERIOD) < 0 ? eighth : LONGEST_SWEEP_PERIOD, this::sweepIdle));
+                .every(eighth.compareTo(MAX_SWEEP_PERIOD) < 0 ? eighth : MAX_SWEEP_PERIOD, this::sweepIdle));
         LOG.info(
                 "listening address=[{}] port=[{}] transport=[{}] threads=[{}]",
                 config.bindAddress(),
@@ -144,17 +144,17 @@ public final class RemotingServer implements AutoCloseable {
         return new LogLimiter(builder.clock, what, LOG_PERIOD, LOG_LINES);
     }
 
-    /** A server to be started. */
+    /** Returns a builder for a server. */
     public static Builder builder(RemotingServerConfig config, RequestTable table, Clock clock, Scheduler scheduler) {
         return new Builder(config, table, clock, scheduler);
     }
 
-    /** The port that is listened on, also when the configured one is 0. */
+    /** The bound port, which is the assigned one if the configured port is 0. */
     public int port() {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** Completes when each event loop has found time for a task; exceptionally when one has ended. */
+    /** Completes when every event loop has run a task. Fails if one has terminated. */
     public CompletableFuture<Void> turn() {
         try {
             return CompletableFuture.allOf(sweeps.keySet().stream()
@@ -165,16 +165,19 @@ public final class RemotingServer implements AutoCloseable {
         }
     }
 
-    /** Runs a task once each event loop has handled what had arrived, on one of them; not at all once they end. */
+    /**
+     * Runs a task on one event loop after every loop has handled the input that has arrived so far. The task does not
+     * run if the loops have terminated.
+     */
     public void afterTurn(Runnable task) {
-        Runnable caughtUp = onceAllHave(task);
-        // A loop that finds time for a task has handled what it had found before. What came meanwhile is read
-        // before the loop looks for delayed tasks again.
+        Runnable caughtUp = afterAllLoops(task);
+        // When a loop runs a task, it has handled the input that it polled before. It reads newer input before it next
+        // runs scheduled tasks.
         sweeps.keySet().forEach(loop -> onLoop(loop, () -> schedule(loop, caughtUp)));
     }
 
-    /** Runs a task when it has been run itself once for each event loop. */
-    private Runnable onceAllHave(Runnable task) {
+    /** Returns a runnable that runs the task after it has been called once per event loop. */
+    private Runnable afterAllLoops(Runnable task) {
         AtomicInteger loops = new AtomicInteger(sweeps.size());
         return () -> {
             if (loops.decrementAndGet() == 0) {
@@ -206,7 +209,7 @@ public final class RemotingServer implements AutoCloseable {
         return serve(connection, request, null);
     }
 
-    /** The same without encoding and decoding. The request must be of the type that its spec decodes. */
+    /** Serves a typed request without encoding and decoding it. It must be of the type that its spec decodes. */
     public CompletionStage<Reply> serve(Connection connection, Request request, Language language) {
         Command header = new Command(
                 request.spec().code(), language, Command.VERSION, 0, 0, null, ExtFields.EMPTY, request.body());
@@ -225,35 +228,35 @@ public final class RemotingServer implements AutoCloseable {
         return response;
     }
 
-    /** Peers whose rates are kept, see {@link PeerRates}. */
-    int ratesKept() {
-        return admission.ratesKept();
+    /** The number of peers with rate state; see {@link PeerRates}. */
+    int trackedRates() {
+        return admission.trackedRates();
     }
 
     /**
-     * Stops without losing an accepted request: no connection is accepted any more; during the grace, requests of
-     * peers that know GO_AWAY (version above 475) are answered so, and those of older peers are served. Then requests
-     * that were accepted are answered, and the connections are closed, after a {@link Farewell} where it helps. Handlers and readers that take longer than
-     * {@link RemotingServerConfig#drainTime()} are cut off.
+     * Stops without losing an accepted request. First the server stops accepting connections. During the grace period,
+     * peers that support GO_AWAY (version above 475) get that response, and older peers are served. Then the accepted
+     * requests get their responses and the connections are closed, after a {@link ShutdownFrame} where that helps.
+     * Handlers and readers that take longer than {@link RemotingServerConfig#drainTime()} are disconnected.
      *
      * @param grace zero or more
-     * @return completes when all is closed and the threads have ended; the same whenever it is called again
+     * @return completes when everything is closed and the threads have ended. Every call returns the same future
      */
     public CompletableFuture<Void> stop(Duration grace) {
         if (!stopping.compareAndSet(false, true)) {
             return stopped;
         }
-        boolean isAtOnce = grace.isZero() || grace.isNegative();
+        boolean immediate = grace.isZero() || grace.isNegative();
         LOG.info("stopping port=[{}] graceMillis=[{}] connections=[{}]", port(), grace.toMillis(), connections());
-        // A stock client that hears GO_AWAY connects anew and forgets the old connection with all that is open there,
-        // so it is said only when there is time to answer all of that.
-        shared.goingAway().set(!isAtOnce);
-        if (listeningToo != null) {
-            // On the same thread as the other one, so before it.
-            ChannelFuture unused = listeningToo.close();
+        // On GO_AWAY, an Apache RocketMQ client reconnects and abandons the old connection with its pending requests.
+        // So send it only if there is time to respond to all of them.
+        shared.goingAway().set(!immediate);
+        if (secondListener != null) {
+            // Both ports use the same thread, so this one closes first.
+            ChannelFuture unused = secondListener.close();
         }
         listening.close().addListener(closed -> {
-            if (isAtOnce) {
+            if (immediate) {
                 drain();
             } else {
                 shared.scheduler().schedule(grace, this::drain);
@@ -262,26 +265,26 @@ public final class RemotingServer implements AutoCloseable {
         return stopped;
     }
 
-    /** Stops without grace and waits for the end, a little longer than the drain time at most. */
+    /** Stops without a grace period, and waits for at most slightly longer than the drain time. */
     @Override
     public void close() {
         boolean isInGrace = stopping.get();
         CompletableFuture<Void> end = stop(Duration.ZERO);
         if (isInGrace && !end.isDone()) {
-            // Not before nobody gets in: a client that is sent away tries again at once.
+            // Wait until the port is closed, because a disconnected client reconnects at once.
             listening.closeFuture().addListener(closed -> drain());
         }
         try {
             end.get(config.drainTime().plus(LINGER).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException slow) {
-            cutOff();
+            forceClose();
             end.orTimeout(LINGER.toSeconds(), TimeUnit.SECONDS)
                     .exceptionally(gone -> null)
                     .join();
         } catch (ExecutionException failure) {
             LOG.warn("server did not stop cleanly port=[{}]", port(), failure.getCause());
         } catch (InterruptedException stop) {
-            cutOff();
+            forceClose();
             Thread.currentThread().interrupt();
         }
     }
@@ -321,12 +324,12 @@ public final class RemotingServer implements AutoCloseable {
         return bound.channel();
     }
 
-    private @Nullable Channel bindToo(ServerBootstrap bootstrap, int port) {
+    private @Nullable Channel bindSecondPort(ServerBootstrap bootstrap, int port) {
         try {
             return bind(bootstrap, port);
         } catch (BindFailed taken) {
             LOG.warn(
-                    "second port not listened on, clients that use it do not get here address=[{}] port=[{}] reason=[{}]",
+                    "second port not bound, clients that use it cannot connect address=[{}] port=[{}] reason=[{}]",
                     config.bindAddress(),
                     port,
                     String.valueOf(taken.getCause()));
@@ -334,7 +337,7 @@ public final class RemotingServer implements AutoCloseable {
         }
     }
 
-    /** Sets up what was accepted. */
+    /** Initializes accepted channels. */
     private final class Accept extends ChannelInitializer<Channel> implements PortGuard {
         private final Set<Long> guardedPeers = ConcurrentHashMap.newKeySet();
         private final Detector.Setup setup;
@@ -408,7 +411,7 @@ public final class RemotingServer implements AutoCloseable {
 
         private void refuse(Channel channel, RemotingObserver.Refusal refusal) {
             shared.observer().refused(refusal);
-            if (shared.noise().allows()) {
+            if (shared.logLimiter().allows()) {
                 LOG.warn(
                         "connection refused peer=[{}] reason=[{}] open=[{}]",
                         channel.remoteAddress(),
@@ -422,7 +425,7 @@ public final class RemotingServer implements AutoCloseable {
     private IdleSweep sweepOf(EventExecutor loop) {
         IdleSweep sweep = sweeps.get(loop);
         if (sweep == null) {
-            throw new IllegalStateException("an event loop of somebody else");
+            throw new IllegalStateException("the event loop does not belong to this server");
         }
         return sweep;
     }
@@ -435,7 +438,7 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     private void drain() {
-        Runnable finished = onceAllHave(() -> {
+        Runnable finished = afterAllLoops(() -> {
             draining.set(true);
             endIfEmpty();
         });
@@ -444,7 +447,7 @@ public final class RemotingServer implements AutoCloseable {
             finished.run();
         }));
         try {
-            shared.scheduler().schedule(config.drainTime(), this::cutOff);
+            shared.scheduler().schedule(config.drainTime(), this::forceClose);
         } catch (RejectedExecutionException gone) {
             LOG.warn("slow connections are not cut off before close() port=[{}] reason=[scheduler closed]", port());
         }
@@ -461,7 +464,7 @@ public final class RemotingServer implements AutoCloseable {
         }
     }
 
-    private void cutOff() {
+    private void forceClose() {
         sweeps.forEach((loop, sweep) ->
                 onLoop(loop, () -> sweep.all().forEach(connection -> connection.close(CloseCause.LOCAL))));
     }
@@ -470,7 +473,7 @@ public final class RemotingServer implements AutoCloseable {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException ended) {
-            // It ends with the last connection: there is nothing left to do there.
+            // The loop terminates after the last connection, so there is nothing left to do on it.
             LOG.debug("event loop has ended loop=[{}]", loop);
         }
     }
@@ -499,13 +502,13 @@ public final class RemotingServer implements AutoCloseable {
             return this;
         }
 
-        /** Sets who counts; default nobody. */
+        /** Sets the metrics observer. By default there is none. */
         public Builder observer(RemotingObserver value) {
             observer = value;
             return this;
         }
 
-        /** Listens on a second port too, in the same way; where that cannot be, a line in the log says so. 0 for none. */
+        /** Also listens on a second port, with the same settings; 0 for none. A failure to bind it is only logged. */
         public Builder secondPort(int port) {
             secondPort = port;
             return this;
@@ -518,10 +521,10 @@ public final class RemotingServer implements AutoCloseable {
         }
 
         /**
-         * Listens.
+         * Starts the server.
          *
-         * @throws BindFailed when the address can't be listened on
-         * @throws IOException when a TLS file can't be read
+         * @throws BindFailed if the address cannot be bound
+         * @throws IOException if a TLS file cannot be read
          */
         public RemotingServer start() throws IOException {
             return new RemotingServer(this);

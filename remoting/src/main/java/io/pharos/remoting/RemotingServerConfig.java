@@ -11,41 +11,42 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bindAddress local address or host name; default {@code 0.0.0.0}
  * @param listenPort 0 to 65535; 0 takes any free port, see {@link RemotingServer#port()}
- * @param eventLoopThreads threads that read, decode and answer; 0 (default) for half of the
- *     processors, 1 to 4
- * @param idle a connection without a whole frame read or an answer written for this long is closed, and one that has not
- *     taken within this time, and a second more for each 64 KiB, what was queued for it; default 120 s
- * @param maxConnections in all; 0 (default) for no limit
+ * @param eventLoopThreads threads that read, decode and respond; 0 (default) for half of the processors, from 1 to 4
+ * @param idle a connection is closed if no whole frame is read and no response is written for this long. It is also
+ *     closed if it does not read its queued output within this time plus one second per 64 KiB. Default 120 s
+ * @param maxConnections in total; 0 (default) for no limit
  * @param maxConnectionsPerPeer for one peer address; 0 (default) for no limit
- * @param maxRequestsPerSecondPerPeer over all connections of one peer address; what is beyond is answered SYSTEM_BUSY; 0
+ * @param maxRequestsPerSecondPerPeer over all connections of one peer address; excess requests get SYSTEM_BUSY; 0
  *     (default) for no limit
- * @param maxBytesPerSecondPerPeer over all connections of one peer address, beyond which reading waits; 0 (default) for no
- *     limit, else 65536 at least, because reads are up to eight times that
- * @param backlog of connections not yet accepted, which the kernel caps by {@code somaxconn}; default 32768, because the
- *     original's fixed 1024 overflows when many clients come back at once
+ * @param maxBytesPerSecondPerPeer over all connections of one peer address, above which reading pauses; 0 (default) for
+ *     no limit, otherwise at least 65536, because a read can be up to eight times that
+ * @param backlog of connections not yet accepted, which the kernel caps by {@code somaxconn}; default 32768, because
+ *     Apache RocketMQ's fixed 1024 overflows when many clients reconnect at once
  * @param writeBufferLow bytes queued for a peer at which a paused connection is read again; default 32 KiB
  * @param writeBufferHigh bytes queued for a peer at which reading from it pauses; default 256 KiB
  * @param maxQueuedBytes bytes queued for a peer beyond which it is closed; default 64 MiB
- * @param maxQueuedBytesInAll bytes queued for all peers beyond {@code writeBufferHigh} each, without what is lent from files; a
- *     peer for which more than it leaves to others is queued is closed. By default a sixth of the memory for network buffers, but not less than two frames
- * @param maxPartialBytes bytes of frames that have not arrived in full, or wait because their peer reads no answers, over all
- *     connections. Back-pressure starts at a quarter of it or 24 MiB, and a connection that still exceeds it is closed;
- *     by default a third of the memory for network buffers, which all share,
- *     but not less than two frames and not more than 256 MiB
- * @param maxUnansweredBytes bytes of requests that wait for their answers, over all connections: of those that wait for a
- *     thread, and of all that take 16 KiB and more; a connection that has more than it leaves to others gets no further one,
- *     but SERVICE_NOT_AVAILABLE. By default half of the memory for network buffers, but not less than two frames
- * @param maxWaitingRequests of one connection that may wait for a thread; one with so many is not read until half of them
- *     are answered. Default 256, so that it takes dozens of connections to fill a pool's queue
+ * @param maxQueuedBytesInAll the total of bytes queued above each peer's {@code writeBufferHigh}, excluding zero-copy
+ *     bodies from files. A peer is closed if its share exceeds what remains free. By default a sixth of the memory for
+ *     network buffers, but at least two frames
+ * @param maxPartialBytes bytes of frames that are incomplete, or that wait because their peer reads no responses, over
+ *     all connections. Back-pressure starts at a quarter of it or 24 MiB, and a connection that still exceeds it is
+ *     closed. By default a third of the shared memory for network buffers, but at least two frames and at most 256 MiB
+ * @param maxUnansweredBytes bytes of pending requests over all connections. Requests count if they wait for a thread or
+ *     use at least 16 KiB. If a connection's share exceeds what remains free, its further requests of these kinds get
+ *     SERVICE_NOT_AVAILABLE. By default half of the memory for network buffers, but at least two frames
+ * @param maxWaitingRequests requests of one connection that may wait for a thread. At the limit, the connection is not
+ *     read until half of them have completed. Default 256, so that it takes dozens of connections to fill a pool's
+ *     queue
  * @param sendBuffer of the socket in bytes; 0 (default) leaves it to the operating system
  * @param receiveBuffer of the socket in bytes; 0 (default) leaves it to the operating system
  * @param frameLimit largest frame in bytes, its length field included; default 16777216
- * @param maxOutstandingCalls calls of this process that may wait for an answer on one connection; default 1024
- * @param serializeType header form of answers and calls; the original's does not follow the request's either
+ * @param maxOutstandingCalls outgoing calls that may be pending on one connection; default 1024
+ * @param serializeType the header format of responses and calls. As in Apache RocketMQ, it does not depend on the
+ *     request's format
  * @param tls null serves plain peers and closes TLS peers
- * @param drainTime how long a stop waits for handlers and slow readers after its grace; default 10 s
- * @param proxies whose HAProxy header (v1, v2), which says for whom they speak, is believed; a connection with one from
- *     anybody else is closed; null (default) for everybody's
+ * @param drainTime how long a stop waits for handlers and slow readers after its grace period; default 10 s
+ * @param proxies the addresses whose PROXY protocol headers (v1, v2) are trusted. A connection that sends such a header
+ *     from another address is closed. Null (default) trusts all
  */
 public record RemotingServerConfig(
         String bindAddress,
@@ -73,9 +74,9 @@ public record RemotingServerConfig(
         Duration drainTime,
         @Nullable AddressList proxies) {
 
-    private static final long MOST_PARTIAL_BYTES = 256L << 20;
+    private static final long MAX_DEFAULT_PARTIAL_BYTES = 256L << 20;
 
-    /** Checks the ranges; a value outside is named in an {@link IllegalArgumentException}. */
+    /** Throws an {@link IllegalArgumentException} that names any value out of range. */
     public RemotingServerConfig {
         inRange("listenPort", listenPort, 0, 65_535);
         inRange("eventLoopThreads", eventLoopThreads, 0, 1024);
@@ -106,17 +107,17 @@ public record RemotingServerConfig(
         return new Builder();
     }
 
-    /** The default of {@link #maxPartialBytes}, by the memory that there is for network buffers. */
+    /** The default of {@link #maxPartialBytes} for the given amount of network buffer memory. */
     static long partialBytes(long memory, int frameLimit) {
-        return Math.max(2L * frameLimit, Math.min(MOST_PARTIAL_BYTES, memory / 3));
+        return Math.max(2L * frameLimit, Math.min(MAX_DEFAULT_PARTIAL_BYTES, memory / 3));
     }
 
-    /** Event loop threads with the default worked out. */
+    /** The number of event loop threads, with the default resolved. */
     int threads() {
         if (eventLoopThreads > 0) {
             return eventLoopThreads;
         }
-        // Fewer loops have more to do at each wake-up, which is most of what a small request costs.
+        // With fewer loops, each wake-up does more work. The wake-up is most of the cost of a small request.
         return Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
     }
 

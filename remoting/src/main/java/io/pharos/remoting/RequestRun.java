@@ -6,7 +6,7 @@ import io.pharos.protocol.frame.Reply;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One accepted request on its way to its answer: holds the body's buffer as long as the handler may read it. */
+/** An accepted request that awaits its response. It retains the body's buffer as long as the handler may read it. */
 final class RequestRun implements Consumer<Reply> {
     private final ConnectionHandler handler;
     private final ChannelConnection connection;
@@ -20,9 +20,9 @@ final class RequestRun implements Consumer<Reply> {
     private final boolean mayWait;
 
     /**
-     * A request that was accepted.
+     * Creates the state of an accepted request.
      *
-     * @param weight bytes for which it counts until it is answered
+     * @param weight the bytes that it counts for until it has its response
      * @param mayWait whether it counts in the {@link Backlog} too
      */
     RequestRun(
@@ -48,7 +48,7 @@ final class RequestRun implements Consumer<Reply> {
     @Override
     public void accept(Reply reply) {
         try {
-            handler.answered(this, reply);
+            handler.onResponse(this, reply);
         } finally {
             if (body != null) {
                 body.release();

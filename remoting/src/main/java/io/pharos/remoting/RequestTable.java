@@ -14,13 +14,13 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Which handler answers which request code, and where it runs. Immutable. */
+/** Maps each request code to its handler and executor. Immutable. */
 public final class RequestTable {
     private static final int DENSE_CODES = 1024;
 
     private final Map<Integer, Route<?>> routes;
 
-    /** By code for the small ones, which are nearly all: an array beats boxing and hashing for each request. */
+    /** Indexed by code for small codes, which are nearly all. An array is faster than boxing and hashing. */
     private final @Nullable Route<?>[] dense = new Route<?>[DENSE_CODES];
 
     private final IntFunction<@Nullable String> reasons;
@@ -38,29 +38,28 @@ public final class RequestTable {
         });
     }
 
-    /** A table to fill. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The entry of a code; null when no handler answers it. */
+    /** The entry for a code; null if it has no handler. */
     @Nullable
     Route<?> find(int code) {
         return code >= 0 && code < DENSE_CODES ? dense[code] : routes.get(code);
     }
 
-    /** What a peer is told whose request no handler answers. */
-    String refusalOf(int code) {
+    /** The remark for a request code without a handler. */
+    String unsupportedRemark(int code) {
         String reason = reasons.apply(code);
         return " request type " + code + " not supported" + (reason == null ? "" : ": " + reason);
     }
 
-    /** Whether a request is served however often its peer asks. */
-    boolean isBeyondRates(int code) {
+    /** Whether a request is exempt from its peer's rate limit. */
+    boolean isExemptFromRateLimit(int code) {
         return beyondRates.contains(code);
     }
 
-    /** The codes that are answered. */
+    /** The codes that have a handler. */
     public Set<Integer> codes() {
         return routes.keySet();
     }
@@ -70,9 +69,9 @@ public final class RequestTable {
      *
      * @param spec decodes the request
      * @param executor where decode and handler run; null for the connection's event loop
-     * @param handler answers it
-     * @param gate says who may ask; null for everybody
-     * @param mayWait whether many of them may wait for a thread
+     * @param handler handles it
+     * @param gate the access check; null for none
+     * @param mayWait whether many such requests may wait for a thread
      */
     record Route<Q extends Request>(
             RequestSpec<Q> spec,
@@ -80,7 +79,7 @@ public final class RequestTable {
             Handler<Q> handler,
             @Nullable Gate gate,
             boolean mayWait) {
-        Route<Q> behind(@Nullable Gate other) {
+        Route<Q> withGate(@Nullable Gate other) {
             return new Route<>(spec, executor, handler, other, mayWait);
         }
 
@@ -95,7 +94,7 @@ public final class RequestTable {
         }
 
         @SuppressWarnings("unchecked") // The dispatcher finds the route by the code of the decoded request's own spec.
-        CompletionStage<Reply> answer(
+        CompletionStage<Reply> respond(
                 Connection connection, Command command, @Nullable Request decoded, @Nullable String credential) {
             return handler.handle(
                     decoded == null ? spec.decode(command) : (Q) decoded,
@@ -116,24 +115,27 @@ public final class RequestTable {
             return add(new Route<>(spec, null, handler, null, false));
         }
 
-        /** The handler runs on an executor; when that refuses, the peer is answered SYSTEM_BUSY. */
+        /** The handler runs on an executor. If the executor rejects it, the peer gets SYSTEM_BUSY. */
         public <Q extends Request> Builder on(Executor executor, RequestSpec<Q> spec, Handler<Q> handler) {
             return add(new Route<>(spec, executor, handler, null, true));
         }
 
-        /** A handler of the event loop hands what is long to another thread: its requests are bounded like those of an executor. */
+        /**
+         * Declares that an event loop handler passes slow work to another thread. Its requests are then limited like
+         * those of an executor.
+         */
         public Builder mayWait(RequestSpec<?> spec) {
             routes.computeIfPresent(spec.code(), (code, route) -> route.waiting());
             return this;
         }
 
         /**
-         * Puts a gate before each handler that was entered.
+         * Puts an access check before each handler that was added so far.
          *
-         * @param gates gives that of a request; null for none, which costs its requests nothing
+         * @param gates returns the check for a request type; null for none, which adds no cost to its requests
          */
         public Builder behind(Function<RequestSpec<?>, @Nullable Gate> gates) {
-            routes.replaceAll((code, route) -> route.behind(gates.apply(route.spec())));
+            routes.replaceAll((code, route) -> route.withGate(gates.apply(route.spec())));
             return this;
         }
 
@@ -144,22 +146,23 @@ public final class RequestTable {
         }
 
         /**
-         * Says more to those whose requests no handler answers.
+         * Adds an explanation to the remark for unsupported request codes.
          *
-         * @param given why a code is not supported and what to do instead; null where there is nothing to say
+         * @param explanations returns why a code is not supported and what to do instead, or null
          */
-        public Builder otherwise(IntFunction<@Nullable String> given) {
-            reasons = given;
+        public Builder otherwise(IntFunction<@Nullable String> explanations) {
+            reasons = explanations;
             return this;
         }
 
-        /** A request does not count for its peer's rate and is never refused for it, because the refusal would do harm. */
+        /**
+         * Exempts a request from its peer's rate limit, because rejecting it would do harm. It is not counted either.
+         */
         public Builder beyondRates(RequestSpec<?> spec) {
             beyondRates.add(spec.code());
             return this;
         }
 
-        /** The table. */
         public RequestTable build() {
             return new RequestTable(routes, reasons, beyondRates);
         }

@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What all connections of one server or client have in common.
+ * The state that all connections of one server or client share.
  *
- * @param dispatcher answers their requests
- * @param listeners hear of them
- * @param unanswered bytes of requests that wait for their answers
- * @param queuedAnswers bytes that peers have not taken, beyond what each may have
- * @param goingAway set when new requests are turned away
+ * @param dispatcher handles their requests
+ * @param listeners are notified when they open and close
+ * @param pendingRequests the budget for requests that await their responses
+ * @param queuedResponses the budget for unread output above each peer's own allowance
+ * @param goingAway set while new requests get GO_AWAY
  */
 record Shared(
         FrameFormat format,
@@ -25,19 +25,19 @@ record Shared(
         Scheduler scheduler,
         Limits limits,
         ByteBudget partialFrames,
-        ByteBudget unanswered,
-        ByteBudget queuedAnswers,
-        LogLimiter noise,
+        ByteBudget pendingRequests,
+        ByteBudget queuedResponses,
+        LogLimiter logLimiter,
         AtomicLong ids,
         AtomicBoolean goingAway) {
 
     /**
-     * Bounds of one connection, see {@link RemotingServerConfig}.
+     * The limits of one connection; see {@link RemotingServerConfig}.
      *
      * @param maxWaitingRequests that may wait for a thread; 1 or more
-     * @param idle without a frame or answer
-     * @param pausesSlowReaders whether a peer that does not drain its answers is not read; false in a client, because
-     *     two ends that both wait for the other to read would wait for ever
+     * @param idle the time allowed without a frame or response
+     * @param pausesSlowReaders whether to stop reading from a peer that does not read its responses. False in a client,
+     *     because two ends that each wait for the other to read would deadlock
      */
     record Limits(
             int frameLimit,

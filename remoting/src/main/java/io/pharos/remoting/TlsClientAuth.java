@@ -1,10 +1,10 @@
 package io.pharos.remoting;
 
-/** Whether a server asks its TLS peers for a certificate. */
+/** Whether a server requests a certificate from its TLS peers. */
 public enum TlsClientAuth {
-    /** It does not ask. */
+    /** It requests none. */
     NONE,
-    /** It asks, and serves peers that have none. */
+    /** It requests one, but also serves peers without one. */
     OPTIONAL,
     /** A peer without a certificate is closed. */
     REQUIRE

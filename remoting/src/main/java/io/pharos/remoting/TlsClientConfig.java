@@ -5,11 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a client. As in Apache RocketMQ, host names are not verified by default, because brokers are known by addresses:
- * whoever holds a certificate of a trusted authority is believed. {@link #verifyingHostName()} changes that.
+ * The TLS settings of a client. As in Apache RocketMQ, host names are not verified by default, because brokers are
+ * known by their addresses. Any certificate from a trusted authority is then accepted. {@link #verifyingHostName()}
+ * changes that.
  *
- * @param authServer whether servers must show a trusted certificate; false trusts any server, which hides the traffic
- *     from listeners, not from an impostor
+ * @param authServer whether servers must present a trusted certificate. False trusts any server, which protects against
+ *     eavesdropping but not against impersonation
  * @param trust PEM file with the authorities of servers' certificates; null for those of the JDK; used with
  *     {@code authServer} alone
  * @param certificate PEM file with the client's own certificate chain; null for none
@@ -42,7 +43,9 @@ public record TlsClientConfig(
         this(authServer, trust, certificate, key, keyPassword, protocols, ciphers, false);
     }
 
-    /** Copies the lists. Throws {@link IllegalArgumentException} for {@code verifyHostName} without {@code authServer}. */
+    /**
+     * Copies the lists. Throws {@link IllegalArgumentException} for {@code verifyHostName} without {@code authServer}.
+     */
     public TlsClientConfig {
         if (verifyHostName && !authServer) {
             throw new IllegalArgumentException(
@@ -62,12 +65,12 @@ public record TlsClientConfig(
         return new TlsClientConfig(true, authorities, null, null, null, List.of(), List.of());
     }
 
-    /** The same with a certificate of its own, whose key is not encrypted. */
+    /** Returns a copy with a client certificate, whose key is not encrypted. */
     public TlsClientConfig withCertificate(Path ownCertificate, Path ownKey) {
         return new TlsClientConfig(authServer, trust, ownCertificate, ownKey, null, protocols, ciphers, verifyHostName);
     }
 
-    /** The same, but a server's certificate must name the host or IP address that was called, as in HTTPS. */
+    /** Returns a copy in which a server's certificate must name the host or IP address that was called, as in HTTPS. */
     public TlsClientConfig verifyingHostName() {
         return new TlsClientConfig(authServer, trust, certificate, key, keyPassword, protocols, ciphers, true);
     }

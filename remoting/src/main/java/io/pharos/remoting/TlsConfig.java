@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a server. Without a {@code certificate}, TLS peers are served with a self-signed one, as by Apache
- * RocketMQ. Generating it needs the optional dependency {@code org.bouncycastle:bcpkix-jdk18on}.
+ * The TLS settings of a server. Without a {@code certificate}, TLS peers are served with a self-signed one, as by
+ * Apache RocketMQ. Generating it needs the optional dependency {@code org.bouncycastle:bcpkix-jdk18on}.
  *
  * @param mode which peers are served
  * @param certificate PEM file with the certificate chain, own certificate first; null for none
  * @param key PEM file with the PKCS#8 private key, encrypted or not; null for none
  * @param keyPassword of an encrypted key; null for a plain one
- * @param clientAuth whether peers show a certificate
- * @param trust PEM file with the authorities of the peers' certificates; null trusts any certificate that is shown, as
- *     the original does without {@code tls.server.authClient}
+ * @param clientAuth whether peers must present a certificate
+ * @param trust PEM file with the authorities of the peers' certificates; null trusts any certificate that is presented,
+ *     as Apache RocketMQ does without {@code tls.server.authClient}
  * @param protocols enabled versions; empty for TLS 1.3 and 1.2
  * @param ciphers enabled cipher suites; empty for the JDK's choice
  */
@@ -28,7 +28,6 @@ public record TlsConfig(
         List<String> protocols,
         List<String> ciphers) {
 
-    /** Copies the lists. */
     public TlsConfig {
         protocols = List.copyOf(protocols);
         ciphers = List.copyOf(ciphers);

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The present TLS context of a server: built from files, built anew when the content of one has changed, kept when the
- * new content can't be used. Thread-safe: built on the scheduler, read on event loops.
+ * The current TLS context of a server. It is built from files and rebuilt when one of them changes. If the new content
+ * is unusable, the old context stays. Thread-safe: it is built on the scheduler and read on event loops.
  */
 final class TlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
@@ -50,10 +50,10 @@ final class TlsContexts {
     }
 
     /**
-     * The contexts of a server.
+     * Creates the contexts of a server.
      *
-     * @param tasks is given the polling, to be stopped with the server
-     * @throws IOException when the files can't be used at the start
+     * @param tasks receives the polling task, which must be cancelled when the server stops
+     * @throws IOException if the files are unusable at startup
      */
     static TlsContexts ofServer(@Nullable TlsConfig config, Scheduler scheduler, Consumer<Scheduler.Cancellation> tasks)
             throws IOException {
@@ -91,7 +91,7 @@ final class TlsContexts {
         return needed ? selfSigned() : CompletableFuture.completedFuture(null);
     }
 
-    /** The context of a client; always the JDK's TLS, as the original's clients. */
+    /** The context of a client; always the JDK's TLS, as Apache RocketMQ's clients. */
     static SslContext ofClient(TlsClientConfig config) throws IOException {
         try {
 
@@ -205,7 +205,7 @@ final class TlsContexts {
         return digest.digest();
     }
 
-    /** What a side shows of itself. */
+    /** The private key and certificate chain of one side. */
     private record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
 
         static KeyAndChain read(@Nullable Path certificateFile, @Nullable Path keyFile, @Nullable String password)

@@ -3,12 +3,12 @@ package io.pharos.remoting;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * So many units a second, a second's worth of them at once. Kept as one number, the time at which all that was taken is
- * paid for: it runs ahead with each unit and lies a second back at most. Nothing has to be refilled, and whoever takes
- * more than there is knows when it is paid for.
+ * A rate limit in units per second, with a burst of one second. Its state is a single number: the time at which all
+ * taken units are paid for. That time advances with each unit, and is at most one second in the past. So nothing needs
+ * a refill, and a caller that overdraws the bucket knows how long to wait.
  *
- * <p>Thread-safe and lock-free; several event loops take from one bucket. Source of the idea: the generic cell rate
- * algorithm of ITU-T I.371, in its form of virtual scheduling.
+ * <p>Thread-safe and lock-free, because several event loops share one bucket. It follows the virtual scheduling form of
+ * the generic cell rate algorithm (ITU-T I.371).
  */
 final class TokenBucket {
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -17,7 +17,7 @@ final class TokenBucket {
     private final AtomicLong paidNanos;
 
     /**
-     * Creates a full one.
+     * Creates a full bucket.
      *
      * @param perSecond units, 1 to 1000000000 where they are taken one by one
      */
@@ -26,7 +26,7 @@ final class TokenBucket {
         this.paidNanos = new AtomicLong(nowNanos - SECOND_NANOS);
     }
 
-    /** Takes a unit; false, and takes none, when there is none. */
+    /** Takes one unit. Returns false, and takes nothing, if the bucket is empty. */
     boolean take(long nowNanos) {
         long cost = costNanos(1);
         long seen;
@@ -42,17 +42,16 @@ final class TokenBucket {
     }
 
     /**
-     * Takes units that cannot be refused, because they are used up already.
+     * Takes units that were already used, even if that overdraws the bucket.
      *
      * @param units zero or more
-     * @return nanoseconds until they are paid for, and with them all that was taken before; zero or less for none
+     * @return nanoseconds until these and all earlier units are paid for; zero or less if they already are
      */
     long charge(int units, long nowNanos) {
         long cost = costNanos(units);
         return paidNanos.updateAndGet(seen -> notBefore(seen, nowNanos) + cost) - nowNanos;
     }
 
-    /** Whether it is as good as new. */
     boolean isFull(long nowNanos) {
         return nowNanos - paidNanos.get() >= SECOND_NANOS;
     }

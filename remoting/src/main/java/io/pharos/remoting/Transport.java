@@ -14,8 +14,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * How sockets are polled: epoll where its native library loads, else the JDK's selector. Applications bring their own Netty, so this
- * module uses only what 4.1 and 4.2 have in common.
+ * How sockets are polled: epoll where its native library loads, else the JDK's selector. Applications bring their own
+ * Netty, so this module uses only what 4.1 and 4.2 have in common.
  */
 @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement, MultiThreadIoEventLoopGroup.
 enum Transport {

@@ -4,43 +4,43 @@ import io.pharos.protocol.frame.Command;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the requests of one connection keep while they wait for their answers. A connection for which more is kept than it
- * leaves to others gets no further one that counts. Thread-safe.
+ * Accounts for the memory of one connection's pending requests. If its share exceeds what remains free for others,
+ * further counted requests are rejected. Thread-safe.
  */
 final class WaitingRequests {
-    /** Bytes from which on each request counts. */
+    /** Every request of at least this size is counted. */
     private static final int COUNTED_FROM = 16 * 1024;
 
-    /** What a header field takes in memory, about, beside its characters. */
+    /** The approximate heap use of a header field, without its characters. */
     private static final int FIELD_BYTES = 100;
 
-    private final ByteBudget all;
+    private final ByteBudget budget;
     private final AtomicLong own = new AtomicLong();
 
     /**
-     * None waits yet.
+     * Creates an empty account.
      *
-     * @param all counts those of all connections
+     * @param budget the budget of all connections
      */
-    WaitingRequests(ByteBudget all) {
-        this.all = all;
+    WaitingRequests(ByteBudget budget) {
+        this.budget = budget;
     }
 
     /**
-     * The bytes for which a request counts; 0 for most, which are short and answered at once.
+     * The bytes that a request counts for. It is 0 for most requests, which are small and handled at once.
      *
      * @param size of its frame
-     * @param mayWait whether thousands like it may be kept, so that it counts however short it is
+     * @param mayWait whether thousands of such requests may be queued, so that it counts regardless of its size
      */
     static int weigh(Command request, int size, boolean mayWait) {
         int weight = size + FIELD_BYTES * request.ext().size();
         return mayWait || weight >= COUNTED_FROM ? weight : 0;
     }
 
-    /** Counts a request of that weight; false when there is no room for it. */
+    /** Reserves the weight of a request. Returns false if the budget does not allow it. */
     boolean accept(int weight) {
         if (weight > 0) {
-            if (!all.reserveBeside(own.get(), weight)) {
+            if (!budget.reserveFairly(own.get(), weight)) {
                 return false;
             }
             own.addAndGet(weight);
@@ -48,11 +48,11 @@ final class WaitingRequests {
         return true;
     }
 
-    /** One that was accepted is answered. */
-    void answered(int weight) {
+    /** Releases the weight of an accepted request. */
+    void release(int weight) {
         if (weight > 0) {
             own.addAndGet(-weight);
-            all.release(weight);
+            budget.release(weight);
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * {@link WorkerPool}s of one thread each: tasks of one key run one after the other in the order of their submission,
- * those of others beside them. Thread-safe.
+ * A set of single-threaded {@link WorkerPool}s. Tasks with the same key run in submission order, and tasks in different
+ * lanes run concurrently. Thread-safe.
  */
 public final class WorkerLanes implements AutoCloseable {
     private final List<WorkerPool> lanes = new ArrayList<>();
@@ -29,12 +29,12 @@ public final class WorkerLanes implements AutoCloseable {
         return lanes.get((int) Math.floorMod(key, (long) lanes.size()));
     }
 
-    /** Tasks that wait. */
+    /** The number of queued tasks. */
     public int backlog() {
         return lanes.stream().mapToInt(WorkerPool::backlog).sum();
     }
 
-    /** Finishes what was accepted, as each pool does, and refuses the rest. */
+    /** Finishes the accepted tasks, as each pool does, and rejects new ones. */
     @Override
     public void close() {
         lanes.forEach(WorkerPool::close);

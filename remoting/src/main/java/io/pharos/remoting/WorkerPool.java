@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded, named pool for work that may block or take long. When its queue is full it refuses with
- * {@link java.util.concurrent.RejectedExecutionException}, which the dispatcher answers with SYSTEM_BUSY. Thread-safe.
+ * A bounded, named pool for work that may block or take long. When its queue is full it rejects a task with
+ * {@link java.util.concurrent.RejectedExecutionException}, which the dispatcher turns into SYSTEM_BUSY. Thread-safe.
  */
 public final class WorkerPool implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Threads that may wait for a remote service, beside those that work. */
+    /** The number of threads that may wait for a remote service, in addition to the working threads. */
     private static final int MAX_REMOTE_WAITS = 128;
 
     private final String name;
@@ -31,7 +31,7 @@ public final class WorkerPool implements Executor, AutoCloseable {
      * Creates a pool; threads start when there is work.
      *
      * @param name prefix of the threads' names
-     * @param threads at most; 1 or more
+     * @param threads the maximum number of threads; 1 or more
      * @param queueCapacity tasks that may wait; 1 or more
      */
     public WorkerPool(String name, int threads, int queueCapacity) {
@@ -41,7 +41,7 @@ public final class WorkerPool implements Executor, AutoCloseable {
     /**
      * Creates a pool.
      *
-     * @param clock tells how long tasks wait
+     * @param clock measures how long tasks wait
      */
     public WorkerPool(String name, int threads, int queueCapacity, Clock clock) {
         this.name = name;
@@ -82,8 +82,8 @@ public final class WorkerPool implements Executor, AutoCloseable {
         }
     }
 
-    /** A task, and since when it is there. */
-    private record Accepted(Runnable task, long sinceNanos) implements Runnable {
+    /** A task and the time of its submission. */
+    private record QueuedTask(Runnable task, long sinceNanos) implements Runnable {
         @Override
         public void run() {
             task.run();
@@ -92,7 +92,7 @@ public final class WorkerPool implements Executor, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
-        executor.execute(new Accepted(task, clock.monotonicNanos()));
+        executor.execute(new QueuedTask(task, clock.monotonicNanos()));
     }
 
     /** Name of the pool. */
@@ -100,30 +100,30 @@ public final class WorkerPool implements Executor, AutoCloseable {
         return name;
     }
 
-    /** Tasks that wait. */
+    /** The number of queued tasks. */
     public int backlog() {
         return executor.getQueue().size();
     }
 
-    /** Tasks that may wait. */
+    /** The capacity of the queue. */
     public int capacity() {
         return capacity;
     }
 
-    /** How long the task that is next has been waiting, in milliseconds; 0 when none waits. */
+    /** How long the oldest queued task has been waiting, in milliseconds; 0 if the queue is empty. */
     public long waitingMillis() {
-        return executor.getQueue().peek() instanceof Accepted next
+        return executor.getQueue().peek() instanceof QueuedTask next
                 ? (clock.monotonicNanos() - next.sinceNanos) / 1_000_000
                 : 0;
     }
 
-    /** Finishes what was accepted, waiting up to ten seconds, and refuses the rest. */
+    /** Rejects new tasks, and waits up to ten seconds for the accepted ones. */
     @Override
     public void close() {
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(CLOSE_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.warn("worker pool did not stop name=[{}] waitedSeconds=[{}]", name, CLOSE_PATIENCE.toSeconds());
+            if (!executor.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                LOG.warn("worker pool did not stop name=[{}] waitedSeconds=[{}]", name, CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();

@@ -1,7 +1,7 @@
 /**
- * Connections, requests and answers: the transport under every server and client of Pharos. Netty stays inside this
- * package; what others see are the interfaces {@link io.pharos.remoting.Connection}, {@link io.pharos.remoting.Handler}
- * and {@link io.pharos.remoting.RequestTable}.
+ * Connections, requests and responses: the transport of every Pharos server and client. Netty stays inside this
+ * package. Other code uses {@link io.pharos.remoting.Connection}, {@link io.pharos.remoting.Handler} and
+ * {@link io.pharos.remoting.RequestTable}.
  */
 @NullMarked
 package io.pharos.remoting;

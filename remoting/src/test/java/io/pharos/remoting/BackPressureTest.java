@@ -46,7 +46,7 @@ class BackPressureTest {
             for (var code : senders.invokeAll(Collections.nCopies(30, sender))) {
                 assertThat(code.get()).isZero();
             }
-            assertThat(rig.heard.malformed.get()).isZero();
+            assertThat(rig.events.malformed.get()).isZero();
         }
     }
 
@@ -69,9 +69,9 @@ class BackPressureTest {
                 scheduler.advance(Duration.ofSeconds(2));
                 small.send(Raw.echo(2));
                 assertThat(small.read().code()).isZero();
-                return !rig.heard.closed.isEmpty();
+                return !rig.events.closed.isEmpty();
             });
-            assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW);
+            assertThat(rig.events.closed).containsExactly(CloseCause.SLOW);
         }
     }
 

@@ -13,54 +13,54 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a client hears of its connections, and what its peers send over them. */
+/** The connection events of a client, and the requests that peers send over its connections. */
 class ClientListenerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Rig.Heard heard = new Rig.Heard();
-    private final BlockingQueue<Connection> told = new LinkedBlockingQueue<>();
+    private final Rig.Events events = new Rig.Events();
+    private final BlockingQueue<Connection> received = new LinkedBlockingQueue<>();
 
     private RemotingClient client(Rig rig) throws Exception {
         RequestTable table = RequestTable.builder()
                 .onEventLoop(Ping.specOf(Ping.ECHO), Handler.answering((ping, exchange) -> {
-                    told.add(exchange.connection());
+                    received.add(exchange.connection());
                     return Reply.OK;
                 }))
                 .build();
         return new RemotingClient(
-                "listening", RemotingClientConfig.DEFAULT, table, List.of(heard), Clock.system(), rig.scheduler);
+                "listening", RemotingClientConfig.DEFAULT, table, List.of(events), Clock.system(), rig.scheduler);
     }
 
     @Test
-    void connectionsAreHeardOfOnceEachAndNoticesComeOverThem() throws Exception {
+    void eachConnectionIsReportedOnceAndCarriesOneWayRequests() throws Exception {
         try (Rig rig = new Rig();
                 RemotingClient client = client(rig)) {
-            Command answer =
-                    client.call(rig.address, Ping.echo("x"), PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(Ping.textOf(answer)).isEqualTo("x");
-            Connection own = client.connect(rig.address).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(heard.opened).containsExactly(own);
+            Command response =
+                    client.call(rig.address, Ping.echo("x"), TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(Ping.textOf(response)).isEqualTo("x");
+            Connection own = client.connect(rig.address).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(events.opened).containsExactly(own);
 
-            rig.heard.opened.get(0).notify(Ping.echo("news")).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isSameAs(own);
+            rig.events.opened.get(0).notify(Ping.echo("news")).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isSameAs(own);
 
-            rig.heard.opened.get(0).close();
-            await().atMost(PATIENCE).until(() -> !heard.closed.isEmpty());
+            rig.events.opened.get(0).close();
+            await().atMost(TIMEOUT).until(() -> !events.closed.isEmpty());
             assertThat(own.isOpen()).isFalse();
-            client.call(rig.address, Ping.echo("y"), PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(heard.opened).hasSize(2);
+            client.call(rig.address, Ping.echo("y"), TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(events.opened).hasSize(2);
         }
-        assertThat(heard.closed).containsExactly(CloseCause.PEER, CloseCause.LOCAL);
+        assertThat(events.closed).containsExactly(CloseCause.PEER, CloseCause.LOCAL);
     }
 
     @Test
-    void aServerThatStopsIsAPeerThatCloses() throws Exception {
+    void serverStopIsReportedAsAPeerClose() throws Exception {
         try (Rig rig = new Rig();
                 RemotingClient client = client(rig)) {
-            client.call(rig.address, Ping.echo("x"), PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            rig.server.stop(Duration.ZERO).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            await().atMost(PATIENCE).until(() -> !heard.closed.isEmpty());
+            client.call(rig.address, Ping.echo("x"), TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            rig.server.stop(Duration.ZERO).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            await().atMost(TIMEOUT).until(() -> !events.closed.isEmpty());
         }
-        assertThat(heard.closed).containsExactly(CloseCause.PEER);
+        assertThat(events.closed).containsExactly(CloseCause.PEER);
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class DispatchTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private Rig rig;
 
@@ -36,11 +36,11 @@ class DispatchTest {
     }
 
     private Command call(Ping ping) throws Exception {
-        return rig.client.call(rig.address, ping, PATIENCE).get(60, TimeUnit.SECONDS);
+        return rig.client.call(rig.address, ping, TIMEOUT).get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void anAnswerCarriesTheHandlersBody() throws Exception {
+    void responseCarriesTheHandlersBody() throws Exception {
         assertThat(Ping.textOf(call(Ping.echo("hello")))).isEqualTo("hello");
     }
 
@@ -50,41 +50,41 @@ class DispatchTest {
         for (int i = 0; content.length() < 1_700_000; i++) {
             content.append(i).append(',');
         }
-        Command answer = call(new Ping(Ping.WORKER, "big", content.toString()));
-        assertThat(Ping.textOf(answer)).isEqualTo(content.toString());
+        Command response = call(new Ping(Ping.WORKER, "big", content.toString()));
+        assertThat(Ping.textOf(response)).isEqualTo(content.toString());
     }
 
     @Test
-    void anUnknownCodeIsAnsweredWithTheOriginalsText() throws Exception {
-        Command answer = call(Ping.of(12345));
-        assertThat(answer.code()).isEqualTo(3);
-        assertThat(answer.remark()).isEqualTo(" request type 12345 not supported");
+    void unknownCodeGetsApacheRocketMqRemark() throws Exception {
+        Command response = call(Ping.of(12345));
+        assertThat(response.code()).isEqualTo(3);
+        assertThat(response.remark()).isEqualTo(" request type 12345 not supported");
     }
 
     @Test
-    void aFullExecutorIsAnsweredBusy() throws Exception {
-        Command answer = call(Ping.of(Ping.BUSY));
-        assertThat(answer.code()).isEqualTo(2);
-        assertThat(answer.remark()).isEqualTo("[OVERLOAD]system busy, start flow control for a while");
+    void fullExecutorGivesSystemBusy() throws Exception {
+        Command response = call(Ping.of(Ping.BUSY));
+        assertThat(response.code()).isEqualTo(2);
+        assertThat(response.remark()).isEqualTo("[OVERLOAD]system busy, start flow control for a while");
     }
 
     @Test
-    void aRefusalKeepsItsCodeAndRemark() throws Exception {
-        Command answer = call(Ping.of(Ping.REFUSED));
-        assertThat(answer.code()).isEqualTo(17);
-        assertThat(answer.remark()).isEqualTo("no such thing");
+    void rejectionKeepsItsCodeAndRemark() throws Exception {
+        Command response = call(Ping.of(Ping.REFUSED));
+        assertThat(response.code()).isEqualTo(17);
+        assertThat(response.remark()).isEqualTo("no such thing");
     }
 
     @Test
-    void aFailureInsideIsNotShownToThePeer() throws Exception {
-        Command answer = call(Ping.of(Ping.BROKEN));
-        assertThat(answer.code()).isEqualTo(1);
-        assertThat(answer.remark()).doesNotContain("secret").doesNotContain("Exception");
+    void internalFailureIsHiddenFromThePeer() throws Exception {
+        Command response = call(Ping.of(Ping.BROKEN));
+        assertThat(response.code()).isEqualTo(1);
+        assertThat(response.remark()).doesNotContain("secret").doesNotContain("Exception");
     }
 
     @Test
-    void aSlowRequestDoesNotHoldUpThoseBehindIt() throws Exception {
-        CompletableFuture<Command> slow = rig.client.call(rig.address, Ping.of(Ping.SLOW), PATIENCE);
+    void slowRequestDoesNotDelayLaterOnes() throws Exception {
+        CompletableFuture<Command> slow = rig.client.call(rig.address, Ping.of(Ping.SLOW), TIMEOUT);
         assertThat(Ping.textOf(call(Ping.echo("fast")))).isEqualTo("fast");
         assertThat(slow).isNotDone();
         rig.slow.complete(Reply.failed(22, "late"));
@@ -92,29 +92,29 @@ class DispatchTest {
     }
 
     @RepeatedTest(10)
-    void thousandsOfPipelinedCallsEachGetTheirOwnAnswerOverOneConnection() throws Exception {
+    void pipelinedCallsEachGetTheirOwnResponse() throws Exception {
         List<CompletableFuture<Command>> calls = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
             int code = i % 2 == 0 ? Ping.ECHO : Ping.WORKER;
-            calls.add(rig.client.call(rig.address, new Ping(code, "n" + i, ""), PATIENCE));
+            calls.add(rig.client.call(rig.address, new Ping(code, "n" + i, ""), TIMEOUT));
         }
         for (int i = 0; i < calls.size(); i++) {
             assertThat(Ping.textOf(calls.get(i).get(60, TimeUnit.SECONDS))).isEqualTo("n" + i);
         }
-        assertThat(rig.heard.opened).hasSize(1);
+        assertThat(rig.events.opened).hasSize(1);
     }
 
     @Test
-    void aOneWayRequestIsNeverAnsweredNotEvenWithAnError() throws Exception {
+    void oneWayRequestNeverGetsAResponse() throws Exception {
         for (int code : new int[] {Ping.ECHO, Ping.BROKEN, Ping.BUSY, 12345}) {
             rig.client.notify(rig.address, Ping.of(code)).get(60, TimeUnit.SECONDS);
         }
         assertThat(Ping.textOf(call(Ping.echo("after")))).isEqualTo("after");
-        assertThat(rig.heard.results).containsExactly(0, 1, 2, 3, 0);
+        assertThat(rig.events.results).containsExactly(0, 1, 2, 3, 0);
     }
 
     @Test
-    void aCallWithoutAnAnswerTimesOut() {
+    void callWithoutAResponseTimesOut() {
         CompletableFuture<Command> call = rig.client.call(rig.address, Ping.of(Ping.SLOW), Duration.ofMillis(100));
         assertThatThrownBy(() -> call.get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
@@ -123,23 +123,23 @@ class DispatchTest {
 
     @Test
     void aClosedConnectionFailsItsCallsAtOnceAndTheNextCallConnectsAgain() throws Exception {
-        CompletableFuture<Command> call = rig.client.call(rig.address, Ping.of(Ping.SLOW), PATIENCE);
-        Awaitility.await().until(() -> rig.heard.opened.size() == 1);
-        rig.heard.opened.get(0).close();
+        CompletableFuture<Command> call = rig.client.call(rig.address, Ping.of(Ping.SLOW), TIMEOUT);
+        Awaitility.await().until(() -> rig.events.opened.size() == 1);
+        rig.events.opened.get(0).close();
         assertThatThrownBy(() -> call.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
         assertThat(Ping.textOf(call(Ping.echo("again")))).isEqualTo("again");
-        Awaitility.await().until(() -> !rig.heard.closed.isEmpty());
-        assertThat(rig.heard.closed).containsExactly(CloseCause.LOCAL);
+        Awaitility.await().until(() -> !rig.events.closed.isEmpty());
+        assertThat(rig.events.closed).containsExactly(CloseCause.LOCAL);
     }
 
     @Test
     void anAddressWithoutAServerFailsWithItsName() {
         assertThatThrownBy(() ->
-                        rig.client.call("127.0.0.1:1", Ping.echo("x"), PATIENCE).get(60, TimeUnit.SECONDS))
+                        rig.client.call("127.0.0.1:1", Ping.echo("x"), TIMEOUT).get(60, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(IOException.class)
                 .hasMessageContaining("127.0.0.1:1");
         assertThatThrownBy(() ->
-                        rig.client.call("nonsense", Ping.echo("x"), PATIENCE).get(60, TimeUnit.SECONDS))
+                        rig.client.call("nonsense", Ping.echo("x"), TIMEOUT).get(60, TimeUnit.SECONDS))
                 .hasMessageContaining("[nonsense] is not host:port");
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What frames that have not arrived in full take from the budget of all connections. */
+/** How incomplete frames count against the budget that all connections share. */
 class FrameAssemblerTest {
     private static final int BODY = 1 << 20;
     private static final int BUDGET = 256 * 1024;
@@ -37,7 +37,7 @@ class FrameAssemblerTest {
         return assembler;
     }
 
-    private boolean take(ByteBuf owner, ByteBuffer frame) {
+    private boolean receive(ByteBuf owner, ByteBuffer frame) {
         assertThat(owner.refCnt()).isPositive();
         frames.add(frame.remaining());
         return true;
@@ -53,12 +53,12 @@ class FrameAssemblerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 511, 2048, 15_000, 65_536})
-    void theSizeOfItsPartsIsNoWayAroundTheBudget(int size) throws Exception {
+    void budgetAppliesToPartsOfAnySize(int size) throws Exception {
         FrameAssembler assembler = assembler();
-        assembler.add(start(), this::take);
+        assembler.add(start(), this::receive);
         assertThatThrownBy(() -> {
                     for (int sent = 0; sent + size < BODY; sent += size) {
-                        assembler.add(part(size), this::take);
+                        assembler.add(part(size), this::receive);
                         assertThat(budget.used()).isGreaterThanOrEqualTo(sent + size - 16 * 1024);
                     }
                 })
@@ -68,32 +68,32 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void manyPeersShareTheBudgetAndGiveTheirShareBack() throws Exception {
+    void peersShareTheBudgetAndReleaseTheirShare() throws Exception {
         List<FrameAssembler> peers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             FrameAssembler peer = assembler();
             peers.add(peer);
-            peer.add(start(), this::take);
-            peer.add(part(60_000), this::take);
+            peer.add(start(), this::receive);
+            peer.add(part(60_000), this::receive);
         }
         FrameAssembler late = assembler();
-        late.add(start(), this::take);
-        assertThatThrownBy(() -> late.add(part(60_000), this::take)).isInstanceOf(MalformedFrame.class);
+        late.add(start(), this::receive);
+        assertThatThrownBy(() -> late.add(part(60_000), this::receive)).isInstanceOf(MalformedFrame.class);
         peers.get(0).release();
         FrameAssembler later = assembler();
-        later.add(start(), this::take);
-        later.add(part(60_000), this::take);
+        later.add(start(), this::receive);
+        later.add(part(60_000), this::receive);
         assertThat(frames).isEmpty();
     }
 
     @Test
-    void aFrameThatIsWholeGivesItsShareBack() throws Exception {
+    void completeFrameReleasesItsShare() throws Exception {
         FrameAssembler assembler = assembler();
         for (int i = 0; i < 3; i++) {
             ByteBuf head = allocator.buffer(4).writeInt(200_000);
-            assembler.add(head, this::take);
+            assembler.add(head, this::receive);
             for (int sent = 0; sent < 200_000; sent += 50_000) {
-                assembler.add(part(50_000), this::take);
+                assembler.add(part(50_000), this::receive);
             }
             assertThat(budget.used()).isZero();
         }
@@ -103,13 +103,13 @@ class FrameAssemblerTest {
     @Test
     void aFewBytesOfAFrameAreNotCounted() throws Exception {
         FrameAssembler assembler = assembler();
-        assembler.add(start(), this::take);
-        assembler.add(part(10_000), this::take);
+        assembler.add(start(), this::receive);
+        assembler.add(part(10_000), this::receive);
         assertThat(budget.used()).isZero();
     }
 
     @Test
-    void aShortRequestThatWaitsKeepsNoLongBuffer() throws Exception {
+    void smallPendingRequestRetainsNoLargeBuffer() throws Exception {
         List<ByteBuf> kept = new ArrayList<>();
         ByteBuf read = allocator.buffer(256 * 1024).writeInt(100).writeZero(100);
         assembler().add(read, (owner, frame) -> {
@@ -123,7 +123,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void readsThatHaveToWaitTakeFromTheBudgetToo() throws Exception {
+    void pausedReadsCountAgainstTheBudget() throws Exception {
         FrameAssembler assembler = assembler();
         int size = 50_000;
         for (int i = 1; i <= 5; i++) {
@@ -132,7 +132,7 @@ class FrameAssemblerTest {
         }
         assembler.resume((owner, frame) -> false);
         assertThat(budget.used()).as("one less waits").isEqualTo(3L * (size + 4));
-        assembler.resume(this::take);
+        assembler.resume(this::receive);
         assertThat(budget.used()).isZero();
         assertThat(frames).containsExactly(size, size, size);
 

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Watches every buffer of every test and fails the class after which one was found that nobody can reach and nobody has
- * released. JUnit finds it by itself, before any class of the network library is loaded that would keep another
- * detector. A leak that is found late is laid at the door of a later class, but no build passes with one.
+ * Tracks every buffer of every test, and fails a test class if an unreachable buffer was not released. JUnit discovers
+ * this extension automatically, before Netty loads a class that would keep another detector. A leak that is detected
+ * late is blamed on a later class, but no build passes with a leak.
  */
 public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
     private static final int COLLECTIONS = 50;
-    private static final long PATIENCE_MILLIS = 200;
+    private static final long TIMEOUT_MILLIS = 200;
     private static final Queue<String> REPORTS = new ConcurrentLinkedQueue<>();
     private static final List<Detector<?>> DETECTORS = new CopyOnWriteArrayList<>();
 
@@ -46,10 +46,10 @@ public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    /** What was leaked since the last call; collects garbage first. */
+    /** Collects garbage, and returns the leaks since the last call. */
     static List<String> leaks() throws InterruptedException {
         collectGarbage();
-        DETECTORS.forEach(Detector::look);
+        DETECTORS.forEach(Detector::reportLeaks);
         List<String> found = new ArrayList<>();
         for (String report = REPORTS.poll(); report != null; report = REPORTS.poll()) {
             found.add(report);
@@ -66,7 +66,7 @@ public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
             boolean collected = false;
             for (int i = 0; i < COLLECTIONS && !collected; i++) {
                 System.gc();
-                collected = queue.remove(PATIENCE_MILLIS) == sentinel;
+                collected = queue.remove(TIMEOUT_MILLIS) == sentinel;
             }
             if (!collected) {
                 throw new IllegalStateException("the JVM collects no garbage");
@@ -76,7 +76,7 @@ public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
 
     private static final class Detectors extends ResourceLeakDetectorFactory {
         @Override
-        @SuppressWarnings("deprecation") // Abstract in the library, although nobody calls it any more.
+        @SuppressWarnings("deprecation") // Abstract in Netty, although it is no longer called.
         public <T> ResourceLeakDetector<T> newResourceLeakDetector(Class<T> type, int interval, long ignored) {
             return newResourceLeakDetector(type, interval);
         }
@@ -94,9 +94,11 @@ public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
             super(type, interval);
         }
 
-        /** Has the library look at what the garbage collector found, which it does when something is tracked. */
-        @SuppressWarnings("unchecked") // The library never looks at what is tracked.
-        void look() {
+        /**
+         * Makes Netty report the leaks that the garbage collector found, which it does whenever it tracks an object.
+         */
+        @SuppressWarnings("unchecked") // Netty never inspects the tracked object.
+        void reportLeaks() {
             Object any = new Object();
             ResourceLeakTracker<Object> tracker = ((ResourceLeakDetector<Object>) this).track(any);
             if (tracker != null) {

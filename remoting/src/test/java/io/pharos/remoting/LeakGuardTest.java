@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import org.junit.jupiter.api.Test;
 
-/** That the guard of all the other tests would tell. */
+/** Checks that the leak guard of the other tests detects a leak. */
 class LeakGuardTest {
 
     @Test

@@ -22,7 +22,7 @@ class LeakTest {
     }
 
     @Test
-    void everyBufferIsGivenBackWhateverBecomesOfItsRequest() throws Exception {
+    void everyBufferIsReleasedWhateverTheOutcomeOfItsRequest() throws Exception {
         long before = buffersInUse();
         try (Rig rig = new Rig()) {
             List<CompletableFuture<?>> calls = new ArrayList<>();

@@ -31,16 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bodies that belong to somebody else: they arrive whole, and are given back once, whatever becomes of the answer. */
+/** Zero-copy bodies arrive intact and are released exactly once, whatever happens to the response. */
 class LentBodyTest {
     private static final int ONE_WAY = 2;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final EventLoop scheduler = new EventLoop("test-scheduler");
     private final WorkerPool workers = new WorkerPool("test-worker", 2, 1_000);
-    private final AtomicInteger out = new AtomicInteger();
+    private final AtomicInteger unreleased = new AtomicInteger();
     private final AtomicInteger lent = new AtomicInteger();
     private final CompletableFuture<Reply> later = new CompletableFuture<>();
 
@@ -66,7 +66,7 @@ class LentBodyTest {
         scheduler.close();
     }
 
-    /** Parts of some length, each filled with the letter of its place. */
+    /** Builds parts of the requested lengths, each filled with the letter for its index. */
     private Reply reply(Ping ping) {
         return lend(
                 Stream.of(ping.content().split(",", -1)).map(Integer::valueOf).toList());
@@ -81,9 +81,9 @@ class LentBodyTest {
             }
             parts.add(part.slice(1, length));
         }
-        out.incrementAndGet();
+        unreleased.incrementAndGet();
         lent.incrementAndGet();
-        return Reply.ok(ExtFields.EMPTY, new LentBody(parts, out::decrementAndGet));
+        return Reply.ok(ExtFields.EMPTY, new LentBody(parts, unreleased::decrementAndGet));
     }
 
     private static String expected(List<Integer> lengths) {
@@ -94,7 +94,7 @@ class LentBodyTest {
         return text.toString();
     }
 
-    private static byte[] ask(int code, int opaque, List<Integer> lengths) {
+    private static byte[] request(int code, int opaque, List<Integer> lengths) {
         String content = String.join(",", lengths.stream().map(String::valueOf).toList());
         ByteBuffer body = ByteBuffer.wrap(content.getBytes(StandardCharsets.US_ASCII));
         return FrameCodec.encode(Command.request(code, opaque, ExtFields.EMPTY, body), SerializeType.JSON);
@@ -103,30 +103,30 @@ class LentBodyTest {
     private void exchange(Raw peer) throws Exception {
         Random random = new Random(1);
         for (int round = 0; round < 40; round++) {
-            List<List<Integer>> asked = new ArrayList<>();
+            List<List<Integer>> requested = new ArrayList<>();
             List<byte[]> frames = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                int most = random.nextBoolean() ? 100_000 : 2_000;
-                List<Integer> lengths = Stream.generate(() -> 1 + random.nextInt(most))
+                int maxLength = random.nextBoolean() ? 100_000 : 2_000;
+                List<Integer> lengths = Stream.generate(() -> 1 + random.nextInt(maxLength))
                         .limit(1 + random.nextInt(5))
                         .toList();
-                asked.add(lengths);
-                frames.add(ask(1 + round % 2, i, lengths));
+                requested.add(lengths);
+                frames.add(request(1 + round % 2, i, lengths));
             }
             peer.send(Raw.join(frames.toArray(new byte[0][])));
             for (int i = 0; i < 5; i++) {
-                Command answer = peer.read();
-                assertThat(Ping.textOf(answer)).isEqualTo(expected(asked.get(answer.opaque())));
+                Command response = peer.read();
+                assertThat(Ping.textOf(response)).isEqualTo(expected(requested.get(response.opaque())));
             }
         }
-        Awaitility.await().untilAsserted(() -> assertThat(out).hasValue(0));
+        Awaitility.await().untilAsserted(() -> assertThat(unreleased).hasValue(0));
         assertThat(lent).hasValue(200);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theyArriveWholeAndAreGivenBack(boolean secure) throws Exception {
-        TestCertificate certificate = secure ? TestCertificate.create(folder, "a") : null;
+    void bodiesArriveIntactAndAreReleased(boolean secure) throws Exception {
+        TestCertificate certificate = secure ? TestCertificate.create(directory, "a") : null;
         TlsConfig tls = certificate == null
                 ? null
                 : TlsConfig.of(TlsMode.ENFORCING, certificate.certificate(), certificate.key());
@@ -143,42 +143,42 @@ class LentBodyTest {
     }
 
     @Test
-    void theyAreGivenBackWhenNobodyWantsThemAnyMore() throws Exception {
+    void bodyIsReleasedWhenTheConnectionHasClosed() throws Exception {
         try (RemotingServer server = start(null)) {
             try (Raw peer = new Raw(server.port())) {
                 peer.send(Raw.request(3, 1, 513, 0, SerializeType.JSON));
-                peer.send(ask(1, 2, List.of(5)));
+                peer.send(request(1, 2, List.of(5)));
                 assertThat(peer.read().opaque()).isEqualTo(2);
             }
             Awaitility.await().until(() -> server.connections() == 0);
             later.complete(lend(List.of(100_000)));
-            Awaitility.await().untilAsserted(() -> assertThat(out).hasValue(0));
+            Awaitility.await().untilAsserted(() -> assertThat(unreleased).hasValue(0));
             assertThat(lent).hasValue(2);
         }
     }
 
     @Test
-    void theyAreGivenBackWhenThePeerStopsReading() throws Exception {
+    void bodiesAreReleasedWhenThePeerStopsReading() throws Exception {
         try (RemotingServer server = start(null);
                 Raw peer = new Raw(server.port())) {
             for (int i = 0; i < 100; i++) {
-                peer.send(ask(1, i, List.of(300_000)));
+                peer.send(request(1, i, List.of(300_000)));
             }
             assertThat(peer.read().opaque()).isZero();
             peer.hangUp();
             Awaitility.await().until(() -> server.connections() == 0);
-            Awaitility.await().untilAsserted(() -> assertThat(out).hasValue(0));
+            Awaitility.await().untilAsserted(() -> assertThat(unreleased).hasValue(0));
             assertThat(lent.get()).isPositive();
         }
     }
 
     @Test
-    void aOneWayRequestKeepsNothing() throws Exception {
+    void oneWayRequestReleasesItsBody() throws Exception {
         later.complete(lend(List.of(10)));
         try (RemotingServer server = start(null);
                 Raw peer = new Raw(server.port())) {
             peer.send(Raw.request(3, 1, 513, ONE_WAY, SerializeType.JSON));
-            Awaitility.await().untilAsserted(() -> assertThat(out).hasValue(0));
+            Awaitility.await().untilAsserted(() -> assertThat(unreleased).hasValue(0));
         }
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LimitsTest {
 
     @Test
-    void aConnectionOverTheLimitInAllIsClosedAndAPlaceIsGivenBack() throws Exception {
+    void connectionOverTheTotalLimitIsClosedUntilASlotIsFree() throws Exception {
         try (Rig rig = new Rig(config -> config.maxConnections(2));
                 Raw first = new Raw(rig.server.port());
                 Raw second = new Raw(rig.server.port())) {
@@ -30,7 +30,7 @@ class LimitsTest {
             try (Raw third = new Raw(rig.server.port())) {
                 assertThat(third.isClosedByServer()).isTrue();
             }
-            assertThat(rig.heard.refusals).containsExactly(RemotingObserver.Refusal.TOO_MANY);
+            assertThat(rig.events.refusals).containsExactly(RemotingObserver.Refusal.TOO_MANY);
             second.hangUp();
             Awaitility.await().until(() -> rig.server.connections() == 1);
             try (Raw fourth = new Raw(rig.server.port())) {
@@ -43,7 +43,7 @@ class LimitsTest {
     }
 
     @Test
-    void connectionsOfAnAnnouncedPeerAreCountedForIt() throws Exception {
+    void proxiedConnectionsCountForTheirSource() throws Exception {
         byte[] header = "PROXY TCP4 192.0.2.7 198.51.100.1 4711 9876\r\n".getBytes(StandardCharsets.US_ASCII);
         try (Rig rig = new Rig(config -> config.maxConnectionsPerPeer(1));
                 Raw first = new Raw(rig.server.port())) {
@@ -53,13 +53,13 @@ class LimitsTest {
                 second.send(Raw.join(header, Raw.echo(2)));
                 assertThat(second.isClosedByServer()).isTrue();
             }
-            assertThat(rig.heard.refusals).containsExactly(RemotingObserver.Refusal.TOO_MANY_FROM_PEER);
-            assertThat(rig.heard.results).as("requests served").hasSize(1);
+            assertThat(rig.events.refusals).containsExactly(RemotingObserver.Refusal.TOO_MANY_FROM_PEER);
+            assertThat(rig.events.results).as("requests served").hasSize(1);
         }
     }
 
     @Test
-    void longRequestsThatWaitForTheirAnswersAreBoundedAndLeaveRoomToOthers() throws Exception {
+    void largePendingRequestsAreBoundedPerConnection() throws Exception {
         try (Rig rig = new Rig(config -> config.maxUnansweredBytes(80_000));
                 Raw greedy = new Raw(rig.server.port());
                 Raw other = new Raw(rig.server.port())) {
@@ -86,7 +86,7 @@ class LimitsTest {
     }
 
     @Test
-    void manyHeaderFieldsOfQueuedRequestsCountForWhatTheyTake() throws Exception {
+    void headerFieldsOfQueuedRequestsCountAgainstTheBudget() throws Exception {
         ExtFields.Builder fields = ExtFields.builder();
         for (int i = 0; i < 500; i++) {
             fields.put("k" + i, "v");
@@ -105,7 +105,7 @@ class LimitsTest {
     }
 
     @Test
-    void shortRequestsThatWaitForAThreadCountToo() throws Exception {
+    void smallRequestsThatWaitForAThreadCountToo() throws Exception {
         try (Rig rig = new Rig(config -> config.maxUnansweredBytes(80_000));
                 Raw greedy = new Raw(rig.server.port())) {
             for (int i = 1; i <= 5; i++) {
@@ -118,7 +118,7 @@ class LimitsTest {
     }
 
     @Test
-    void aConnectionWithManyRequestsInAQueueIsReadAgainWhenHalfAreAnswered() throws Exception {
+    void fullBacklogPausesReadingUntilHalfHasCompleted() throws Exception {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
         Rig rig = new Rig(
@@ -140,14 +140,14 @@ class LimitsTest {
                 assertThat(other.read().opaque()).as("another is served").isEqualTo(i);
             }
             rig.server.turn().get(60, TimeUnit.SECONDS);
-            assertThat(rig.heard.results).as("served so far").hasSize(5);
+            assertThat(rig.events.results).as("served so far").hasSize(5);
             rig.slow.complete(Reply.OK);
-            List<Integer> answered = new ArrayList<>();
+            List<Integer> responded = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
-                answered.add(greedy.read().opaque());
+                responded.add(greedy.read().opaque());
             }
-            assertThat(answered).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
-            assertThat(answered.subList(0, 2)).as("before it was read again").doesNotContain(4, 5);
+            assertThat(responded).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
+            assertThat(responded.subList(0, 2)).as("before it was read again").doesNotContain(4, 5);
         }
     }
 
@@ -176,7 +176,7 @@ class LimitsTest {
             assertThat(busy.read().opaque()).isEqualTo(9);
             Awaitility.await()
                     .untilAsserted(
-                            () -> assertThat(rig.heard.closed).containsExactly(CloseCause.IDLE, CloseCause.IDLE));
+                            () -> assertThat(rig.events.closed).containsExactly(CloseCause.IDLE, CloseCause.IDLE));
         }
     }
 }

@@ -13,7 +13,7 @@ class LogLimiterTest {
     private final LogLimiter limiter = new LogLimiter(clock, "cats", Duration.ofSeconds(10), 3);
 
     @Test
-    void aFewLinesAPeriodGoThroughAndTheRestIsToldAsANumber() {
+    void allowsAFewLinesPerPeriodAndReportsTheSuppressedCount() {
         try (LogLines lines = new LogLines(LogLimiter.class.getName())) {
             assertThat(allowed(10)).isEqualTo(3);
             clock.advance(Duration.ofSeconds(9));
@@ -30,7 +30,7 @@ class LogLimiterTest {
         }
     }
 
-    private long allowed(int asked) {
-        return IntStream.range(0, asked).filter(i -> limiter.allows()).count();
+    private long allowed(int attempts) {
+        return IntStream.range(0, attempts).filter(i -> limiter.allows()).count();
     }
 }

@@ -13,18 +13,18 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a peer repeats, the log stays short: at most twenty lines in ten seconds, which stand still here. */
+/** Whatever a peer repeats, at most twenty lines are logged per ten seconds. The clock is stopped in these tests. */
 class NoiseTest {
     private static final int REPEATED = 60;
     private static final int LINES = 20;
     private static final String PEER = "peer=\\[127\\.0\\.0\\.1:\\d+]";
 
     @Test
-    void requestsThatFailInsideAreToldAFewTimes() throws Exception {
+    void failedRequestLogsAreRateLimited() throws Exception {
         try (LogLines lines = new LogLines(Dispatcher.class.getName());
                 Noisy noisy = new Noisy(config -> config)) {
             for (int i = 0; i < REPEATED; i++) {
-                assertThat(noisy.ask(Ping.BROKEN, i)).isEqualTo(1);
+                assertThat(noisy.call(Ping.BROKEN, i)).isEqualTo(1);
             }
 
             assertThat(lines.of("request failed"))
@@ -34,11 +34,11 @@ class NoiseTest {
     }
 
     @Test
-    void answersThatFitNoFrameAreToldAFewTimes() throws Exception {
+    void oversizedResponseLogsAreRateLimited() throws Exception {
         try (LogLines lines = new LogLines(Output.class.getName());
                 Noisy noisy = new Noisy(config -> config.serializeType(SerializeType.ROCKETMQ))) {
             for (int i = 0; i < REPEATED; i++) {
-                assertThat(noisy.ask(Ping.BIG, i)).isEqualTo(1);
+                assertThat(noisy.call(Ping.BIG, i)).isEqualTo(1);
             }
 
             assertThat(lines.of("command can't be written"))
@@ -48,7 +48,7 @@ class NoiseTest {
     }
 
     @Test
-    void listenersThatFailAreToldAFewTimes() throws Exception {
+    void failedListenerLogsAreRateLimited() throws Exception {
         try (LogLines lines = new LogLines(ConnectionHandler.class.getName());
                 Noisy noisy = new Noisy(config -> config)) {
             for (int i = 0; i < REPEATED; i++) {
@@ -98,7 +98,7 @@ class NoiseTest {
             peer = new Raw(server.port());
         }
 
-        int ask(int code, int opaque) throws Exception {
+        int call(int code, int opaque) throws Exception {
             peer.send(Raw.request(code, opaque, 0, 0, SerializeType.JSON));
             return peer.read().code();
         }

@@ -24,15 +24,15 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** What the operating system is asked, and how its verdict is known from other failures. */
+/** The socket options for dead peer detection, and how a lost peer is distinguished from other failures. */
 class PeerLossTest {
 
     @Test
-    void aSocketIsGivenTheTimesThatAddUpToWhatIsAsked() throws Exception {
+    void keepAliveOptionsAddUpToTheTimeout() throws Exception {
         EventLoopGroup group = Transport.best().newGroup("loss", 1);
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = connect(group, peer);
-            PeerLoss.noticeWithin(channel, Duration.ofSeconds(10));
+            DeadPeerDetection.enable(channel, Duration.ofSeconds(10));
             channel.eventLoop().submit(() -> {}).sync();
 
             assertThat(channel.config().getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
@@ -57,12 +57,12 @@ class PeerLossTest {
     }
 
     @Test
-    void aSocketThatIsClosedAlreadyIsLeftAlone() throws Exception {
+    void closedSocketIsIgnored() throws Exception {
         EventLoopGroup group = Transport.best().newGroup("loss", 1);
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = connect(group, peer);
             channel.close().sync();
-            PeerLoss.noticeWithin(channel, Duration.ofSeconds(10));
+            DeadPeerDetection.enable(channel, Duration.ofSeconds(10));
             assertThat(channel.eventLoop().submit(() -> "alive").get()).isEqualTo("alive");
         } finally {
             group.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
@@ -71,37 +71,38 @@ class PeerLossTest {
 
     @Test
     @DisabledIfSystemProperty(named = "io.netty.transport.noNative", matches = "true")
-    void theSystemsVerdictIsKnownByItsNumber() {
-        assertThat(PeerLoss.isCauseOf(new Errors.NativeIoException("recvAddress(..)", -110)))
+    void lostPeerIsRecognizedByErrno() {
+        assertThat(DeadPeerDetection.isPeerLost(new Errors.NativeIoException("recvAddress(..)", -110)))
                 .isTrue();
-        assertThat(PeerLoss.isCauseOf(new Errors.NativeIoException("recvAddress(..)", -113)))
+        assertThat(DeadPeerDetection.isPeerLost(new Errors.NativeIoException("recvAddress(..)", -113)))
                 .isTrue();
-        assertThat(PeerLoss.isCauseOf(new Errors.NativeIoException("recvAddress(..)", -104)))
+        assertThat(DeadPeerDetection.isPeerLost(new Errors.NativeIoException("recvAddress(..)", -104)))
                 .as("reset by the peer, which lives")
                 .isFalse();
     }
 
     @Test
-    void orByItsWordsWhereTheJdkGivesNoNumber() {
-        assertThat(PeerLoss.isCauseOf(new IOException("Connection timed out"))).isTrue();
-        assertThat(PeerLoss.isCauseOf(new NoRouteToHostException("No route to host")))
+    void lostPeerIsRecognizedByMessageWithoutErrno() {
+        assertThat(DeadPeerDetection.isPeerLost(new IOException("Connection timed out")))
                 .isTrue();
-        assertThat(PeerLoss.isCauseOf(new IOException("Connection reset by peer")))
+        assertThat(DeadPeerDetection.isPeerLost(new NoRouteToHostException("No route to host")))
+                .isTrue();
+        assertThat(DeadPeerDetection.isPeerLost(new IOException("Connection reset by peer")))
                 .isFalse();
-        assertThat(PeerLoss.isCauseOf(new IOException())).isFalse();
-        assertThat(PeerLoss.isCauseOf(new IllegalStateException("connection timed out")))
+        assertThat(DeadPeerDetection.isPeerLost(new IOException())).isFalse();
+        assertThat(DeadPeerDetection.isPeerLost(new IllegalStateException("connection timed out")))
                 .isFalse();
     }
 
     @Test
-    void bytesThatComeAreHeardWhetherTheyAreAFrameOrAPartOfOne() throws Exception {
+    void wholeAndPartialFramesCountAsActivity() throws Exception {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
         try (Rig rig = new Rig(config -> config, clock, scheduler);
                 Raw peer = new Raw(rig.server.port())) {
             peer.send(Raw.echo(1));
             peer.read();
-            Connection connection = rig.heard.opened.get(0);
+            Connection connection = rig.events.opened.get(0);
             assertThat(connection.heardNanos()).isEqualTo(clock.monotonicNanos());
 
             clock.advance(Duration.ofSeconds(1));

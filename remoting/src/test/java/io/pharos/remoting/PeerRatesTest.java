@@ -28,7 +28,7 @@ class PeerRatesTest {
     }
 
     @Test
-    void connectionsOfOnePeerShareAndOthersDoNot() {
+    void onlyConnectionsOfOnePeerShareALimit() {
         PeerRate first = rates.join(PEER);
         PeerRate second = rates.join(PEER);
         PeerRate other = rates.join("192.0.2.8");
@@ -41,7 +41,7 @@ class PeerRatesTest {
     }
 
     @Test
-    void comingBackDoesNotMakeARateNewAndItIsForgottenOnceItIs() {
+    void stateSurvivesReconnectsUntilItHasRefilled() {
         PeerRate rate = rates.join(PEER);
         assertThat(takeAll(rate)).isEqualTo(10);
         rates.leave(rate);
@@ -64,7 +64,7 @@ class PeerRatesTest {
     }
 
     @Test
-    void aRateOfWhichNothingIsMissingGoesWithItsLastConnection() {
+    void fullBucketIsRemovedWithItsLastConnection() {
         PeerRate rate = rates.join(PEER);
         rates.join(PEER);
         rates.leave(rate);
@@ -74,20 +74,20 @@ class PeerRatesTest {
     }
 
     @Test
-    void theMemoryForThoseWhoLeftIsBounded() {
-        for (int i = 0; i < PeerRates.MOST_LEFT_BEHIND + 1_000; i++) {
+    void stateOfDisconnectedPeersIsBounded() {
+        for (int i = 0; i < PeerRates.MAX_RETAINED + 1_000; i++) {
             PeerRate rate = rates.join("peer" + i);
             assertThat(rate.admitsRequest(clock.monotonicNanos())).isTrue();
             rates.leave(rate);
         }
-        assertThat(rates.size()).isEqualTo(PeerRates.MOST_LEFT_BEHIND);
+        assertThat(rates.size()).isEqualTo(PeerRates.MAX_RETAINED);
 
-        // One that comes back makes room for another.
+        // A peer that reconnects frees a retained slot.
         rates.join("peer0");
         PeerRate more = rates.join("one more");
         assertThat(more.admitsRequest(clock.monotonicNanos())).isTrue();
         rates.leave(more);
-        assertThat(rates.size()).isEqualTo(PeerRates.MOST_LEFT_BEHIND + 1);
+        assertThat(rates.size()).isEqualTo(PeerRates.MAX_RETAINED + 1);
 
         clock.advance(Duration.ofSeconds(1));
         rates.sweep();
@@ -99,7 +99,7 @@ class PeerRatesTest {
     }
 
     @Test
-    void manyThreadsThatComeAndGoLeaveNothing() throws Exception {
+    void concurrentJoinsAndLeavesLeakNothing() throws Exception {
         int threads = 4;
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
@@ -134,12 +134,12 @@ class PeerRatesTest {
     }
 
     @Test
-    void anAnnouncedPeerTakesNothingFromTheOneWhoseAddressItUses() throws Exception {
+    void forgedProxySourceDoesNotUseTheRealPeersQuota() throws Exception {
         Admission admission = new Admission(0, 1, rates, () -> {});
         Admission.Ticket real = Objects.requireNonNull(admission.admit());
         Admission.Ticket forged = Objects.requireNonNull(admission.admit());
         assertThat(forged.countFor(InetAddress.getByName("198.51.100.1"))).isTrue();
-        assertThat(forged.countForAnnounced(PEER)).isTrue();
+        assertThat(forged.countForProxySource(PEER)).isTrue();
         assertThat(real.countFor(InetAddress.getByName(PEER))).as("a place").isTrue();
 
         PeerRate own = real.rate();

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A request of the tests: a field and a body, under any code. */
+/** A test request with one field and a body, under any code. */
 record Ping(int code, @Nullable String name, String content) implements Request {
     static final int ECHO = 9001;
     static final int SLOW = 9002;
@@ -17,7 +17,7 @@ record Ping(int code, @Nullable String name, String content) implements Request 
     static final int BUSY = 9005;
     static final int WORKER = 9006;
     static final int BIG = 9007;
-    static final int VITAL = 9008;
+    static final int RATE_EXEMPT = 9008;
     static final int SLOW_WORKER = 9009;
 
     static Ping echo(String name) {
@@ -37,8 +37,8 @@ record Ping(int code, @Nullable String name, String content) implements Request 
         });
     }
 
-    static String textOf(Command answer) {
-        return StandardCharsets.ISO_8859_1.decode(answer.body().duplicate()).toString();
+    static String textOf(Command response) {
+        return StandardCharsets.ISO_8859_1.decode(response.body().duplicate()).toString();
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A proxy's header in front of TLS and of plain frames, on one port. */
+/** PROXY protocol headers before TLS and before plaintext frames, on one port. */
 class ProxyProtocolTest {
     private static final byte[] SIGNATURE = {0x0D, 0x0A, 0x0D, 0x0A, 0x00, 0x0D, 0x0A, 0x51, 0x55, 0x49, 0x54, 0x0A};
     private static final int PROXY = 0x21;
@@ -33,7 +33,7 @@ class ProxyProtocolTest {
     private static final String SOCKET_ADDRESS = "127.0.0.1:";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static byte[] v1(String line) {
         return (line + "\r\n").getBytes(StandardCharsets.US_ASCII);
@@ -92,14 +92,14 @@ class ProxyProtocolTest {
     @ParameterizedTest
     @MethodSource("headers")
     void aHeaderInAReadOfItsOwnMayComeBeforeTls(byte[] header, String peer) throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = enforcing(certificate);
                 Raw plain = new Raw(rig.server.port())) {
             plain.send(header);
             try (Raw tls = tlsOver(plain.socket, certificate)) {
                 tls.send(Raw.echo(3));
                 assertThat(tls.read().opaque()).isEqualTo(3);
-                assertThat(rig.heard.opened.get(0).peer()).startsWith(peer);
+                assertThat(rig.events.opened.get(0).peer()).startsWith(peer);
             }
         }
     }
@@ -107,31 +107,31 @@ class ProxyProtocolTest {
     @ParameterizedTest
     @MethodSource("headers")
     void aHeaderMayShareItsReadWithTheStartOfTls(byte[] header, String peer) throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = enforcing(certificate);
                 Raw tls = tlsOver(new PrefixedSocket(rig.server.port(), header, false), certificate)) {
             tls.send(Raw.echo(3));
             assertThat(tls.read().opaque()).isEqualTo(3);
-            assertThat(rig.heard.opened.get(0).peer()).startsWith(peer);
+            assertThat(rig.events.opened.get(0).peer()).startsWith(peer);
         }
     }
 
     @ParameterizedTest
     @MethodSource("headers")
     void headerAndStartOfTlsMayComeByteByByte(byte[] header, String peer) throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = enforcing(certificate);
                 Raw tls = tlsOver(new PrefixedSocket(rig.server.port(), header, true), certificate)) {
             tls.send(Raw.echo(3));
             assertThat(tls.read().opaque()).isEqualTo(3);
-            assertThat(rig.heard.opened.get(0).peer()).startsWith(peer);
+            assertThat(rig.events.opened.get(0).peer()).startsWith(peer);
         }
     }
 
     @ParameterizedTest
     @MethodSource("headers")
     void plainAndTlsPeersBehindAProxyShareThePort(byte[] header, String peer) throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         TlsConfig tls = TlsConfig.of(TlsMode.PERMISSIVE, certificate.certificate(), certificate.key());
         try (Rig rig = new Rig(config -> config.tls(tls));
                 Raw plain = new Raw(rig.server.port());
@@ -140,7 +140,7 @@ class ProxyProtocolTest {
             secure.send(Raw.echo(2));
             assertThat(plain.read().opaque()).isEqualTo(1);
             assertThat(secure.read().opaque()).isEqualTo(2);
-            assertThat(rig.heard.opened)
+            assertThat(rig.events.opened)
                     .hasSize(2)
                     .allSatisfy(each -> assertThat(each.peer()).startsWith(peer));
         }
@@ -148,29 +148,29 @@ class ProxyProtocolTest {
 
     @ParameterizedTest
     @MethodSource("headers")
-    void aPlainPeerBehindAProxyIsClosedWhereTlsIsAMust(byte[] header, String peer) throws Exception {
-        try (Rig rig = enforcing(TestCertificate.create(folder, "a"));
+    void plainPeerBehindAProxyIsClosedIfTlsIsEnforced(byte[] header, String peer) throws Exception {
+        try (Rig rig = enforcing(TestCertificate.create(directory, "a"));
                 Raw plain = new Raw(rig.server.port())) {
             plain.send(Raw.join(header, Raw.echo(1)));
             assertThat(plain.isClosedByServer()).as(peer).isTrue();
-            assertThat(rig.heard.refusals).containsExactly(RemotingObserver.Refusal.TLS_MODE);
+            assertThat(rig.events.refusals).containsExactly(RemotingObserver.Refusal.TLS_MODE);
         }
     }
 
     @Test
-    void aSecondHeaderIsNoFrame() throws Exception {
+    void secondHeaderIsMalformed() throws Exception {
         byte[] header = v2(PROXY, TCP4, addresses("192.0.2.7", "198.51.100.1"));
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             raw.send(Raw.join(header, header, Raw.echo(1)));
             assertThat(raw.isClosedByServer()).isTrue();
-            Awaitility.await().until(() -> rig.heard.malformed.get() == 1);
+            Awaitility.await().until(() -> rig.events.malformed.get() == 1);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "192.0.2.0/24;::1", "127.0.0.2"})
-    void aHeaderFromAnybodyElseThanTheProxiesClosesTheConnection(String proxies) throws Exception {
+    void headerFromAnUntrustedAddressClosesTheConnection(String proxies) throws Exception {
         byte[] header = v2(PROXY, TCP4, addresses("192.0.2.7", "198.51.100.1"));
         try (Rig rig = new Rig(config -> config.proxies(AddressList.parse(proxies)));
                 Raw forger = new Raw(rig.server.port());
@@ -187,19 +187,19 @@ class ProxyProtocolTest {
             assertThat(slow.isClosedByServer()).isTrue();
             plain.send(Raw.echo(2));
             assertThat(plain.read().opaque()).isEqualTo(2);
-            assertThat(rig.heard.refusals).hasSize(3).containsOnly(RemotingObserver.Refusal.PROXY);
-            assertThat(rig.heard.results).hasSize(1);
+            assertThat(rig.events.refusals).hasSize(3).containsOnly(RemotingObserver.Refusal.PROXY);
+            assertThat(rig.events.results).hasSize(1);
         }
     }
 
     @Test
-    void aHeaderOfAListedProxyIsBelieved() throws Exception {
+    void headerFromAListedProxyIsTrusted() throws Exception {
         byte[] header = v2(PROXY, TCP4, addresses("192.0.2.7", "198.51.100.1"));
         try (Rig rig = new Rig(config -> config.proxies(AddressList.parse("127.0.0.0/8")));
                 Raw raw = new Raw(rig.server.port())) {
             raw.send(Raw.join(header, Raw.echo(1)));
             assertThat(raw.read().opaque()).isEqualTo(1);
-            assertThat(rig.heard.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
+            assertThat(rig.events.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
         }
     }
 
@@ -221,11 +221,11 @@ class ProxyProtocolTest {
     @ParameterizedTest
     @MethodSource
     void brokenHeaders(byte[] header) throws Exception {
-        try (Rig rig = enforcing(TestCertificate.create(folder, "a"));
+        try (Rig rig = enforcing(TestCertificate.create(directory, "a"));
                 Raw raw = new Raw(rig.server.port())) {
             raw.send(header);
             assertThat(raw.isClosedByServer()).isTrue();
-            Awaitility.await().until(() -> rig.heard.malformed.get() == 1);
+            Awaitility.await().until(() -> rig.events.malformed.get() == 1);
         }
     }
 

@@ -25,88 +25,88 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one address may ask and send in a second, over sockets; time stands still unless a test moves it. */
+/** The request and byte rate limits per address, over sockets. The clock only moves when a test advances it. */
 @Timeout(180)
 class RateLimitTest {
     private static final int ONE_WAY = 2;
     private static final int BYTES = 65_536;
-    private static final String REMARK = "too many requests from 127.0.0.1: more than 5 in a second; ask less often,"
+    private static final String REMARK = "too many requests from 127.0.0.1: more than 5 in a second; send fewer,"
             + " or raise maxRequestsPerSecondPerPeer at this server";
 
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Rig rig(UnaryOperator<RemotingServerConfig.Builder> settings) throws Exception {
         return new Rig(config -> settings.apply(config.drainTime(Duration.ZERO)), clock, scheduler);
     }
 
-    private static int ask(Raw peer, int opaque) throws Exception {
+    private static int call(Raw peer, int opaque) throws Exception {
         peer.send(Raw.echo(opaque));
-        Command answer = peer.read();
-        assertThat(answer.opaque()).isEqualTo(opaque);
-        return answer.code();
+        Command response = peer.read();
+        assertThat(response.opaque()).isEqualTo(opaque);
+        return response.code();
     }
 
     @Test
-    void requestsBeyondTheLimitAreAnsweredBusyWhoeverOfThePeerAsks() throws Exception {
+    void requestsOverTheLimitGetSystemBusyOnAllConnectionsOfThePeer() throws Exception {
         try (Rig rig = rig(config -> config.maxRequestsPerSecondPerPeer(5));
                 Raw first = new Raw(rig.server.port());
                 Raw second = new Raw(rig.server.port())) {
             for (int i = 0; i < 5; i++) {
-                assertThat(ask(i % 2 == 0 ? first : second, i)).isZero();
+                assertThat(call(i % 2 == 0 ? first : second, i)).isZero();
             }
             second.send(Raw.echo(6));
             Command refused = second.read();
             assertThat(refused.code()).isEqualTo(ResponseCode.SYSTEM_BUSY);
             assertThat(refused.remark()).isEqualTo(REMARK);
             try (Raw third = new Raw(rig.server.port())) {
-                assertThat(ask(third, 7)).as("a new connection").isEqualTo(ResponseCode.SYSTEM_BUSY);
+                assertThat(call(third, 7)).as("a new connection").isEqualTo(ResponseCode.SYSTEM_BUSY);
             }
-            assertThat(rig.heard.limited).hasValue(2);
-            assertThat(rig.heard.results).containsExactly(0, 0, 0, 0, 0, 2, 2);
+            assertThat(rig.events.limited).hasValue(2);
+            assertThat(rig.events.results).containsExactly(0, 0, 0, 0, 0, 2, 2);
 
             clock.advance(Duration.ofMillis(200));
-            assertThat(ask(first, 8)).isZero();
-            assertThat(ask(first, 9)).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            assertThat(call(first, 8)).isZero();
+            assertThat(call(first, 9)).isEqualTo(ResponseCode.SYSTEM_BUSY);
             clock.advance(Duration.ofHours(1));
             for (int i = 0; i < 5; i++) {
-                assertThat(ask(second, i)).isZero();
+                assertThat(call(second, i)).isZero();
             }
-            assertThat(ask(second, 10)).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            assertThat(call(second, 10)).isEqualTo(ResponseCode.SYSTEM_BUSY);
         }
     }
 
     @Test
-    void whatMustNotBeRefusedIsServedAndDoesNotCount() throws Exception {
+    void exemptRequestsAreServedAndNotCounted() throws Exception {
         try (Rig rig = rig(config -> config.maxRequestsPerSecondPerPeer(1));
                 Raw peer = new Raw(rig.server.port())) {
             for (int i = 0; i < 5; i++) {
-                peer.send(Raw.request(Ping.VITAL, i, 513, 0, SerializeType.JSON));
+                peer.send(Raw.request(Ping.RATE_EXEMPT, i, 513, 0, SerializeType.JSON));
                 assertThat(peer.read().code()).isZero();
             }
-            assertThat(ask(peer, 5)).isZero();
-            assertThat(ask(peer, 6)).isEqualTo(ResponseCode.SYSTEM_BUSY);
-            peer.send(Raw.request(Ping.VITAL, 7, 513, 0, SerializeType.JSON));
+            assertThat(call(peer, 5)).isZero();
+            assertThat(call(peer, 6)).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            peer.send(Raw.request(Ping.RATE_EXEMPT, 7, 513, 0, SerializeType.JSON));
             assertThat(peer.read().code()).isZero();
-            assertThat(rig.heard.limited).hasValue(1);
+            assertThat(rig.events.limited).hasValue(1);
         }
     }
 
     @Test
-    void hangingUpDoesNotFillWhatIsUsedUp() throws Exception {
+    void reconnectingDoesNotResetTheLimit() throws Exception {
         try (Rig rig = rig(config -> config.maxRequestsPerSecondPerPeer(5))) {
             for (int i = 0; i < 8; i++) {
                 try (Raw peer = new Raw(rig.server.port())) {
-                    assertThat(ask(peer, i)).isEqualTo(i < 5 ? 0 : ResponseCode.SYSTEM_BUSY);
+                    assertThat(call(peer, i)).isEqualTo(i < 5 ? 0 : ResponseCode.SYSTEM_BUSY);
                 }
                 Awaitility.await().until(() -> rig.server.connections() == 0);
             }
-            assertThat(rig.server.ratesKept()).isEqualTo(1);
+            assertThat(rig.server.trackedRates()).isEqualTo(1);
             scheduler.advance(Duration.ofSeconds(6));
-            assertThat(rig.server.ratesKept()).as("recovered").isZero();
+            assertThat(rig.server.trackedRates()).as("recovered").isZero();
         }
     }
 
@@ -117,24 +117,24 @@ class RateLimitTest {
             for (int i = 0; i < 9; i++) {
                 peer.send(Raw.request(Ping.ECHO, i, 513, ONE_WAY, SerializeType.JSON));
             }
-            assertThat(ask(peer, 9)).isEqualTo(ResponseCode.SYSTEM_BUSY);
-            assertThat(rig.heard.limited).hasValue(5);
-            assertThat(rig.heard.results).containsExactly(0, 0, 0, 0, 0, 2, 2, 2, 2, 2);
+            assertThat(call(peer, 9)).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            assertThat(rig.events.limited).hasValue(5);
+            assertThat(rig.events.results).containsExactly(0, 0, 0, 0, 0, 2, 2, 2, 2, 2);
         }
     }
 
     @Test
-    void anAnnouncedPeerHasALimitOfItsOwn() throws Exception {
+    void proxiedPeerHasItsOwnLimit() throws Exception {
         byte[] header = "PROXY TCP4 192.0.2.7 198.51.100.1 4711 9876\r\n".getBytes(StandardCharsets.US_ASCII);
         try (Rig rig = rig(config -> config.maxRequestsPerSecondPerPeer(1));
-                Raw announced = new Raw(rig.server.port());
+                Raw proxied = new Raw(rig.server.port());
                 Raw plain = new Raw(rig.server.port())) {
-            announced.send(header);
-            assertThat(ask(announced, 1)).isZero();
-            announced.send(Raw.echo(2));
-            assertThat(announced.read().remark()).startsWith("too many requests from 192.0.2.7 via 127.0.0.1:");
-            assertThat(ask(plain, 3)).isZero();
-            assertThat(ask(plain, 4)).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            proxied.send(header);
+            assertThat(call(proxied, 1)).isZero();
+            proxied.send(Raw.echo(2));
+            assertThat(proxied.read().remark()).startsWith("too many requests from 192.0.2.7 via 127.0.0.1:");
+            assertThat(call(plain, 3)).isZero();
+            assertThat(call(plain, 4)).isEqualTo(ResponseCode.SYSTEM_BUSY);
         }
     }
 
@@ -153,7 +153,7 @@ class RateLimitTest {
                 sum += one.get();
             }
             assertThat(sum).isEqualTo(1_000);
-            assertThat(rig.heard.limited).hasValue(connections * each - 1_000);
+            assertThat(rig.events.limited).hasValue(connections * each - 1_000);
         } finally {
             pool.shutdownNow();
         }
@@ -174,8 +174,8 @@ class RateLimitTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void bytesBeyondTheLimitAreReadWhenTheyArePaidFor(boolean secure) throws Exception {
-        TestCertificate certificate = secure ? TestCertificate.create(folder, "a") : null;
+    void bytesOverTheLimitAreReadAsTheBucketRefills(boolean secure) throws Exception {
+        TestCertificate certificate = secure ? TestCertificate.create(directory, "a") : null;
         TlsConfig tls = certificate == null
                 ? null
                 : TlsConfig.of(TlsMode.ENFORCING, certificate.certificate(), certificate.key());
@@ -193,27 +193,29 @@ class RateLimitTest {
                     peer.send(Raw.withBody(Raw.echo(1), body));
                     return null;
                 });
-                Awaitility.await().until(() -> rig.heard.heldUp.get() == 1);
+                Awaitility.await().until(() -> rig.events.readPauses.get() == 1);
                 Awaitility.await().pollInterval(Duration.ofMillis(2)).until(() -> {
                     scheduler.advance(Duration.ofMillis(100));
                     rig.server.turn().join();
-                    return !rig.heard.results.isEmpty();
+                    return !rig.events.results.isEmpty();
                 });
-                // All but the last read, which is paid for afterwards, and the second's worth that was there.
+                // The wait covers all bytes except the initial burst of one second and the last read, which is charged
+                // afterwards.
                 assertThat(Duration.ofNanos(clock.monotonicNanos() - start)).isGreaterThan(Duration.ofSeconds(10));
                 assertThat(peer.read().code()).isZero();
                 sent.get();
             } finally {
                 sender.shutdownNow();
             }
-            assertThat(rig.heard.closed).isEmpty();
-            // Pays for the last read: a TLS socket that is closed waits until the server has read its farewell.
+            assertThat(rig.events.closed).isEmpty();
+            // Let the bucket refill after the last read: closing a TLS socket waits until the server has read its
+            // close_notify.
             scheduler.advance(Duration.ofSeconds(20));
         }
     }
 
     @Test
-    void aPeerThatIsNotReadIsNeitherIdleNorSilentAndIsReadAgain() throws Exception {
+    void pausedPeerIsNotIdleAndIsReadAgain() throws Exception {
         int connections = 120;
         List<Raw> peers = new ArrayList<>();
         try (Rig rig = rig(config -> config.maxBytesPerSecondPerPeer(BYTES).idle(Duration.ofSeconds(1)))) {
@@ -223,24 +225,24 @@ class RateLimitTest {
                 peer.send(Raw.withBody(Raw.echo(i), 1_800));
                 assertThat(peer.read().opaque()).isEqualTo(i);
             }
-            assertThat(rig.heard.heldUp.get()).isGreaterThan(80).isLessThan(connections - 20);
+            assertThat(rig.events.readPauses.get()).isGreaterThan(80).isLessThan(connections - 20);
             Raw last = peers.get(connections - 1);
-            Connection heldUp = rig.heard.opened.get(connections - 1);
+            Connection paused = rig.events.opened.get(connections - 1);
             last.send(Raw.echo(1_000));
             for (int i = 0; i < 8; i++) {
                 scheduler.advance(Duration.ofMillis(250));
                 rig.server.turn().join();
             }
-            assertThat(rig.heard.results).as("not read yet").hasSize(connections);
-            assertThat(heldUp.isOpen()).isTrue();
-            assertThat(clock.monotonicNanos() - heldUp.heardNanos())
+            assertThat(rig.events.results).as("not read yet").hasSize(connections);
+            assertThat(paused.isOpen()).isTrue();
+            assertThat(clock.monotonicNanos() - paused.heardNanos())
                     .isLessThanOrEqualTo(Duration.ofMillis(500).toNanos());
             assertThat(peers.get(0).isClosedByServer()).as("idle since 2 s").isTrue();
 
             Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {
                 scheduler.advance(Duration.ofMillis(50));
                 rig.server.turn().join();
-                return rig.heard.results.size() > connections;
+                return rig.events.results.size() > connections;
             });
             assertThat(last.read().opaque()).isEqualTo(1_000);
         } finally {
@@ -251,29 +253,29 @@ class RateLimitTest {
     }
 
     @Test
-    void whoIsOverTheLimitIsToldOnceAMinute() throws Exception {
-        try (LogLines lines = new LogLines(Pace.class.getName());
+    void peerOverTheLimitIsLoggedOnceAMinute() throws Exception {
+        try (LogLines lines = new LogLines(ConnectionThrottle.class.getName());
                 Rig rig = rig(config -> config.maxRequestsPerSecondPerPeer(1));
                 Raw peer = new Raw(rig.server.port())) {
             for (int i = 0; i < 50; i++) {
-                ask(peer, i);
+                call(peer, i);
             }
             assertThat(lines.of("peer over its limit"))
                     .containsExactly("peer over its limit peer=[127.0.0.1] key=[maxRequestsPerSecondPerPeer]"
                             + " perSecond=[1]");
             clock.advance(Duration.ofMinutes(1));
-            ask(peer, 50);
-            ask(peer, 51);
+            call(peer, 50);
+            call(peer, 51);
             assertThat(lines.of("peer over its limit")).hasSize(2);
         }
     }
 
     @Test
-    void aPeerThatHangsUpWhileItIsNotReadLeavesNothing() throws Exception {
+    void peerThatDisconnectsWhilePausedLeaksNothing() throws Exception {
         try (Rig rig = rig(config -> config.maxBytesPerSecondPerPeer(BYTES))) {
             Raw peer = new Raw(rig.server.port());
             peer.send(Raw.withBody(Raw.echo(1), BYTES));
-            Awaitility.await().until(() -> rig.heard.heldUp.get() == 1);
+            Awaitility.await().until(() -> rig.events.readPauses.get() == 1);
             peer.hangUp();
             Awaitility.await().pollInterval(Duration.ofMillis(2)).until(() -> {
                 scheduler.advance(Duration.ofMillis(100));

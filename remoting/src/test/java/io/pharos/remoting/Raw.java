@@ -48,7 +48,7 @@ final class Raw implements AutoCloseable {
         return request(Ping.ECHO, opaque, 513, 0, SerializeType.JSON);
     }
 
-    /** The frame with a body of so many bytes. */
+    /** Returns the frame with a body of the given size. */
     static byte[] withBody(byte[] frame, int size) {
         return ByteBuffer.allocate(frame.length + size)
                 .putInt(frame.length - 4 + size)

@@ -17,14 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A server with handlers of every kind on loopback, what its listeners heard, and a client. */
+/** A test fixture: a loopback server with handlers of every kind, a record of its events, and a client. */
 final class Rig implements AutoCloseable {
     final EventLoop scheduler = new EventLoop("test-scheduler");
     final WorkerPool workers = new WorkerPool("test-worker", 4, 10_000);
-    final Heard heard = new Heard();
+    final Events events = new Events();
     final CompletableFuture<Reply> slow = new CompletableFuture<>();
 
-    /** Requests of a pool that wait for {@link #slow}. */
+    /** The number of worker pool requests that wait for {@link #slow}. */
     final AtomicInteger slowStarted = new AtomicInteger();
 
     final RemotingServer server;
@@ -44,8 +44,8 @@ final class Rig implements AutoCloseable {
                         RemotingServerConfig.builder().bindAddress("127.0.0.1").eventLoopThreads(2))
                 .build();
         server = RemotingServer.builder(config, table(), clock, own != null ? own : scheduler)
-                .listener(heard)
-                .observer(heard)
+                .listener(events)
+                .observer(events)
                 .name("test-server")
                 .start();
         client = new RemotingClient("test-client", RemotingClientConfig.DEFAULT, Clock.system(), scheduler);
@@ -64,8 +64,8 @@ final class Rig implements AutoCloseable {
     private RequestTable table() {
         return RequestTable.builder()
                 .onEventLoop(Ping.specOf(Ping.ECHO), Handler.answering((ping, exchange) -> echo(ping)))
-                .onEventLoop(Ping.specOf(Ping.VITAL), Handler.answering((ping, exchange) -> Reply.OK))
-                .beyondRates(Ping.specOf(Ping.VITAL))
+                .onEventLoop(Ping.specOf(Ping.RATE_EXEMPT), Handler.answering((ping, exchange) -> Reply.OK))
+                .beyondRates(Ping.specOf(Ping.RATE_EXEMPT))
                 .onEventLoop(Ping.specOf(Ping.SLOW), (ping, exchange) -> slow)
                 .onEventLoop(Ping.specOf(Ping.BROKEN), Handler.answering((ping, exchange) -> {
                     throw new IllegalStateException("secret detail");
@@ -102,21 +102,21 @@ final class Rig implements AutoCloseable {
         scheduler.close();
     }
 
-    /** Runs on an event loop and may hold it up. */
+    /** Runs on an event loop and may block it. */
     @FunctionalInterface
     interface Hook {
         void run() throws InterruptedException;
     }
 
-    /** Events in their order. */
-    static final class Heard implements ConnectionListener, RemotingObserver {
+    /** Records events in order. */
+    static final class Events implements ConnectionListener, RemotingObserver {
         final List<Connection> opened = new CopyOnWriteArrayList<>();
         final List<CloseCause> closed = new CopyOnWriteArrayList<>();
         final List<Refusal> refusals = new CopyOnWriteArrayList<>();
         final List<Integer> results = Collections.synchronizedList(new ArrayList<>());
         final AtomicInteger malformed = new AtomicInteger();
         final AtomicInteger limited = new AtomicInteger();
-        final AtomicInteger heldUp = new AtomicInteger();
+        final AtomicInteger readPauses = new AtomicInteger();
         volatile Hook whenOpened = () -> {};
 
         @Override
@@ -151,7 +151,7 @@ final class Rig implements AutoCloseable {
 
         @Override
         public void readingHeldUp() {
-            heldUp.incrementAndGet();
+            readPauses.incrementAndGet();
         }
 
         @Override

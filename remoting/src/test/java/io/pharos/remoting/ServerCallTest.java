@@ -21,41 +21,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** Requests of the server to its peers, over connections that the peers have made. */
+/** Requests from the server to its peers, over connections that the peers have opened. */
 class ServerCallTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static Connection accepted(Rig rig, Raw raw) throws Exception {
-        int before = rig.heard.opened.size();
+        int before = rig.events.opened.size();
         raw.send(Raw.echo(1));
         raw.read();
-        return rig.heard.opened.get(before);
+        return rig.events.opened.get(before);
     }
 
     private static Command get(CompletableFuture<Command> call) throws Exception {
         return call.get(60, TimeUnit.SECONDS);
     }
 
-    private static byte[] answerTo(Command call, String body) {
+    private static byte[] responseTo(Command call, String body) {
         byte[] text = body.getBytes(StandardCharsets.ISO_8859_1);
         return FrameCodec.encode(Command.response(call.opaque(), Reply.ok(text)), SerializeType.JSON);
     }
 
     @Test
-    void theAnswersOfAPeerFindTheirCallsInAnyOrder() throws Exception {
+    void responsesMatchTheirCallsInAnyOrder() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            CompletableFuture<Command> first = connection.call(Ping.echo("first"), PATIENCE);
-            CompletableFuture<Command> second = connection.call(Ping.echo("second"), PATIENCE);
-            Command firstAsked = raw.read();
-            Command secondAsked = raw.read();
-            assertThat(firstAsked.isResponse()).isFalse();
-            assertThat(firstAsked.isOneWay()).isFalse();
-            assertThat(firstAsked.code()).isEqualTo(Ping.ECHO);
-            assertThat(firstAsked.ext().get("name")).isEqualTo("first");
+            CompletableFuture<Command> first = connection.call(Ping.echo("first"), TIMEOUT);
+            CompletableFuture<Command> second = connection.call(Ping.echo("second"), TIMEOUT);
+            Command firstRequest = raw.read();
+            Command secondRequest = raw.read();
+            assertThat(firstRequest.isResponse()).isFalse();
+            assertThat(firstRequest.isOneWay()).isFalse();
+            assertThat(firstRequest.code()).isEqualTo(Ping.ECHO);
+            assertThat(firstRequest.ext().get("name")).isEqualTo("first");
             raw.send(Raw.join(
-                    answerTo(secondAsked, "to the second"), Raw.echo(5), answerTo(firstAsked, "to the first")));
+                    responseTo(secondRequest, "to the second"), Raw.echo(5), responseTo(firstRequest, "to the first")));
             assertThat(Ping.textOf(get(first))).isEqualTo("to the first");
             assertThat(Ping.textOf(get(second))).isEqualTo("to the second");
             assertThat(raw.read().opaque()).isEqualTo(5);
@@ -63,13 +63,13 @@ class ServerCallTest {
     }
 
     @Test
-    void aBodyIsTheCallersOwnAndOutlivesTheConnection() throws Exception {
+    void responseBodyOutlivesTheConnection() throws Exception {
         CompletableFuture<Command> call;
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            call = connection.call(Ping.echo("x"), PATIENCE);
-            raw.send(answerTo(raw.read(), "y".repeat(100_000)));
+            call = connection.call(Ping.echo("x"), TIMEOUT);
+            raw.send(responseTo(raw.read(), "y".repeat(100_000)));
             get(call);
             raw.send(Raw.withBody(Raw.echo(2), 200_000));
             raw.read();
@@ -78,7 +78,7 @@ class ServerCallTest {
     }
 
     @Test
-    void theClientOfThisLibraryAnswersCallsOfItsServer() throws Exception {
+    void clientHandlesCallsFromItsServer() throws Exception {
         RequestTable table = RequestTable.builder()
                 .onEventLoop(
                         Ping.specOf(Ping.WORKER),
@@ -88,18 +88,17 @@ class ServerCallTest {
         try (Rig rig = new Rig();
                 RemotingClient client = new RemotingClient(
                         "called", RemotingClientConfig.DEFAULT, table, Clock.system(), rig.scheduler)) {
-            get(client.call(rig.address, Ping.echo("x"), PATIENCE));
-            Connection connection = rig.heard.opened.get(0);
-            Command answer = get(connection.call(new Ping(Ping.WORKER, "server", ""), PATIENCE));
-            assertThat(Ping.textOf(answer)).isEqualTo("hello server");
-            assertThat(get(connection.call(Ping.echo("unknown there"), PATIENCE))
-                            .code())
+            get(client.call(rig.address, Ping.echo("x"), TIMEOUT));
+            Connection connection = rig.events.opened.get(0);
+            Command response = get(connection.call(new Ping(Ping.WORKER, "server", ""), TIMEOUT));
+            assertThat(Ping.textOf(response)).isEqualTo("hello server");
+            assertThat(get(connection.call(Ping.echo("unknown there"), TIMEOUT)).code())
                     .isEqualTo(3);
         }
     }
 
     @Test
-    void aCallWithoutAnAnswerEndsAtItsTimeoutAndALateAnswerIsDropped() throws Exception {
+    void callTimesOutAndALateResponseIsDropped() throws Exception {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
         Rig rig = new Rig(config -> config.drainTime(Duration.ZERO).maxOutstandingCalls(1), clock, scheduler);
@@ -107,7 +106,7 @@ class ServerCallTest {
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
             CompletableFuture<Command> late = connection.call(Ping.echo("x"), Duration.ofSeconds(3));
-            Command asked = raw.read();
+            Command request = raw.read();
             scheduler.advance(Duration.ofMillis(2_999));
             assertThat(late).isNotDone();
             scheduler.advance(Duration.ofMillis(1));
@@ -115,23 +114,23 @@ class ServerCallTest {
                     .hasCauseInstanceOf(TimeoutException.class)
                     .hasMessageContaining(connection.peer())
                     .hasMessageContaining("3000 ms");
-            raw.send(Raw.join(answerTo(asked, "late"), Raw.echo(2)));
+            raw.send(Raw.join(responseTo(request, "late"), Raw.echo(2)));
             assertThat(raw.read().opaque()).isEqualTo(2);
             assertThat(connection.isOpen()).as("a late answer is no offence").isTrue();
             CompletableFuture<Command> next = connection.call(Ping.echo("y"), Duration.ofSeconds(3));
-            raw.send(answerTo(raw.read(), "in time"));
+            raw.send(responseTo(raw.read(), "in time"));
             assertThat(Ping.textOf(get(next))).isEqualTo("in time");
         }
     }
 
     @Test
-    void callsThatWaitFailWhenThePeerLeaves() throws Exception {
+    void pendingCallsFailWhenThePeerDisconnects() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
             List<CompletableFuture<Command>> calls = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                calls.add(connection.call(Ping.echo("x"), PATIENCE));
+                calls.add(connection.call(Ping.echo("x"), TIMEOUT));
             }
             raw.read();
             raw.hangUp();
@@ -140,7 +139,7 @@ class ServerCallTest {
                         .hasCauseInstanceOf(IOException.class)
                         .hasMessageContaining("closed");
             }
-            assertThatThrownBy(() -> get(connection.call(Ping.echo("after"), PATIENCE)))
+            assertThatThrownBy(() -> get(connection.call(Ping.echo("after"), TIMEOUT)))
                     .hasCauseInstanceOf(IOException.class)
                     .hasMessageContaining("closed");
             assertThat(connection.notify(Ping.echo("after"))).isCompletedExceptionally();
@@ -148,11 +147,11 @@ class ServerCallTest {
     }
 
     @Test
-    void callsThatWaitFailWhenTheServerCloses() throws Exception {
+    void pendingCallsFailWhenTheServerCloses() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            CompletableFuture<Command> call = connection.call(Ping.echo("x"), PATIENCE);
+            CompletableFuture<Command> call = connection.call(Ping.echo("x"), TIMEOUT);
             raw.read();
             connection.close();
             assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(IOException.class);
@@ -165,64 +164,64 @@ class ServerCallTest {
         try (Rig rig = new Rig(config -> config.maxOutstandingCalls(2));
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            CompletableFuture<Command> first = connection.call(Ping.echo("1"), PATIENCE);
-            CompletableFuture<Command> second = connection.call(Ping.echo("2"), PATIENCE);
-            CompletableFuture<Command> third = connection.call(Ping.echo("3"), PATIENCE);
+            CompletableFuture<Command> first = connection.call(Ping.echo("1"), TIMEOUT);
+            CompletableFuture<Command> second = connection.call(Ping.echo("2"), TIMEOUT);
+            CompletableFuture<Command> third = connection.call(Ping.echo("3"), TIMEOUT);
             assertThat(third).isCompletedExceptionally();
             assertThatThrownBy(() -> get(third)).hasMessageContaining("2 calls wait");
-            raw.send(answerTo(raw.read(), "a"));
+            raw.send(responseTo(raw.read(), "a"));
             assertThat(Ping.textOf(get(first))).isEqualTo("a");
-            CompletableFuture<Command> fourth = connection.call(Ping.echo("4"), PATIENCE);
-            raw.send(answerTo(raw.read(), "b"));
-            raw.send(answerTo(raw.read(), "d"));
+            CompletableFuture<Command> fourth = connection.call(Ping.echo("4"), TIMEOUT);
+            raw.send(responseTo(raw.read(), "b"));
+            raw.send(responseTo(raw.read(), "d"));
             assertThat(Ping.textOf(get(second))).isEqualTo("b");
             assertThat(Ping.textOf(get(fourth))).isEqualTo("d");
         }
     }
 
     @Test
-    void callsWithoutASchedulerAreRefusedAndTakeNoPlace() throws Exception {
+    void callsWithoutASchedulerAreRejectedAndUseNoSlot() throws Exception {
         try (Rig rig = new Rig(config -> config.maxOutstandingCalls(1));
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
             rig.scheduler.close();
             for (int i = 0; i < 3; i++) {
-                CompletableFuture<Command> call = connection.call(Ping.echo("x"), PATIENCE);
+                CompletableFuture<Command> call = connection.call(Ping.echo("x"), TIMEOUT);
                 assertThatThrownBy(() -> get(call)).hasMessageContaining("refused: closed");
             }
         }
     }
 
     @Test
-    void aNoticeThatWasNotSentDoesNotPassForSent() throws Exception {
+    void unsentOneWayRequestFails() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
-        CountDownLatch letGo = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
         try (Rig rig = new Rig(config -> config.eventLoopThreads(1));
                 Raw raw = new Raw(rig.server.port());
                 Raw other = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            rig.heard.whenOpened = () -> {
+            rig.events.whenOpened = () -> {
                 held.countDown();
-                letGo.await(60, TimeUnit.SECONDS);
+                release.await(60, TimeUnit.SECONDS);
             };
             other.send(Raw.echo(1));
             assertThat(held.await(60, TimeUnit.SECONDS)).isTrue();
-            CompletableFuture<Void> notice = connection.notify(Ping.echo("too late"));
+            CompletableFuture<Void> written = connection.notify(Ping.echo("too late"));
             connection.close();
-            letGo.countDown();
+            release.countDown();
             assertThat(raw.isClosedByServer()).isTrue();
-            assertThatThrownBy(() -> notice.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+            assertThatThrownBy(() -> written.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
         }
     }
 
     @Test
-    void aNoticeThatFitsNoFrameFails() throws Exception {
+    void oversizedOneWayRequestFails() throws Exception {
         String tooLong = "x".repeat(1 << 24);
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Connection connection = accepted(rig, raw);
-            CompletableFuture<Void> notice = connection.notify(Ping.echo(tooLong));
-            assertThatThrownBy(() -> notice.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+            CompletableFuture<Void> written = connection.notify(Ping.echo(tooLong));
+            assertThatThrownBy(() -> written.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
             raw.send(Raw.echo(2));
             assertThat(raw.read().opaque()).isEqualTo(2);
         }

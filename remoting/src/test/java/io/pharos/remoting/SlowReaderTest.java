@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers that do not read their answers, and peers that do not finish their requests. */
+/** Peers that do not read their responses, and peers that do not finish their requests. */
 class SlowReaderTest {
     private static final int REQUESTS = 400;
-    private static final byte[] ANSWER = new byte[64 * 1024];
+    private static final byte[] RESPONSE = new byte[64 * 1024];
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Raw peer(Rig rig, @Nullable TestCertificate certificate) throws Exception {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), rig.server.port());
@@ -56,8 +56,8 @@ class SlowReaderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aPeerForWhichTooMuchIsQueuedIsClosedAndNobodyElse(boolean secure) throws Exception {
-        TestCertificate certificate = secure ? TestCertificate.create(folder, "a") : null;
+    void onlyThePeerWithTooMuchQueuedOutputIsClosed(boolean secure) throws Exception {
+        TestCertificate certificate = secure ? TestCertificate.create(directory, "a") : null;
         try (Rig rig = new Rig(bounded(certificate));
                 Raw slow = peer(rig, certificate);
                 Raw other = peer(rig, certificate)) {
@@ -66,8 +66,8 @@ class SlowReaderTest {
             }
             slow.send(Raw.echo(REQUESTS));
             assertThat(slow.read().opaque()).isEqualTo(REQUESTS);
-            rig.slow.complete(Reply.ok(ANSWER));
-            Awaitility.await().untilAsserted(() -> assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW));
+            rig.slow.complete(Reply.ok(RESPONSE));
+            Awaitility.await().untilAsserted(() -> assertThat(rig.events.closed).containsExactly(CloseCause.SLOW));
             other.send(Raw.echo(7));
             assertThat(other.read().opaque()).isEqualTo(7);
             assertThat(rig.server.connections()).isEqualTo(1);
@@ -75,7 +75,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void whatIsQueuedForAllPeersTogetherIsBounded() throws Exception {
+    void totalQueuedOutputIsBounded() throws Exception {
         try (Rig rig = new Rig(config ->
                         bounded(null).apply(config).maxQueuedBytes(64 << 20).maxQueuedBytesInAll(4 << 20));
                 Raw first = peer(rig, null);
@@ -90,10 +90,10 @@ class SlowReaderTest {
                 slow.send(Raw.echo(each));
                 assertThat(slow.read().opaque()).isEqualTo(each);
             }
-            rig.slow.complete(Reply.ok(ANSWER));
+            rig.slow.complete(Reply.ok(RESPONSE));
             Awaitility.await()
                     .untilAsserted(
-                            () -> assertThat(rig.heard.closed).isNotEmpty().containsOnly(CloseCause.SLOW));
+                            () -> assertThat(rig.events.closed).isNotEmpty().containsOnly(CloseCause.SLOW));
             for (int i = 0; i < each; i++) {
                 other.send(Raw.echo(i));
                 assertThat(other.read().opaque()).isEqualTo(i);
@@ -102,13 +102,13 @@ class SlowReaderTest {
     }
 
     @Test
-    void whatIsPushedToAPeerThatDoesNotReadCountsToo() throws Exception {
+    void pushedRequestsCountAsQueuedOutput() throws Exception {
         try (Rig rig = new Rig(bounded(null));
                 Raw slow = peer(rig, null)) {
             slow.send(Raw.echo(1));
             slow.read();
-            Connection connection = rig.heard.opened.get(0);
-            String content = "x".repeat(ANSWER.length);
+            Connection connection = rig.events.opened.get(0);
+            String content = "x".repeat(RESPONSE.length);
             CompletableFuture<Void> last = new CompletableFuture<>();
             for (int i = 0; i < REQUESTS; i++) {
                 last = connection.notify(new Ping(Ping.ECHO, "news", content));
@@ -116,7 +116,7 @@ class SlowReaderTest {
             CompletableFuture<Void> lost = last;
             Awaitility.await().untilAsserted(() -> assertThat(lost).isCompletedExceptionally());
             assertThat(connection.isOpen()).isFalse();
-            Awaitility.await().untilAsserted(() -> assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW));
+            Awaitility.await().untilAsserted(() -> assertThat(rig.events.closed).containsExactly(CloseCause.SLOW));
         }
     }
 
@@ -127,11 +127,11 @@ class SlowReaderTest {
             for (int i = 0; i < 30; i++) {
                 slow.send(Raw.request(Ping.BIG, i, 513, 0, SerializeType.ROCKETMQ));
             }
-            Awaitility.await().until(() -> !rig.heard.results.isEmpty());
+            Awaitility.await().until(() -> !rig.events.results.isEmpty());
             for (int i = 0; i < 30; i++) {
                 assertThat(slow.read().opaque()).isEqualTo(i);
             }
-            assertThat(rig.heard.closed).isEmpty();
+            assertThat(rig.events.closed).isEmpty();
         }
     }
 
@@ -149,7 +149,7 @@ class SlowReaderTest {
                 for (Raw peer : new Raw[] {first, second, third}) {
                     sendUntilClosed(peer, start, each, step);
                 }
-                Awaitility.await().until(() -> rig.heard.malformed.get() >= 2);
+                Awaitility.await().until(() -> rig.events.malformed.get() >= 2);
                 good.send(Raw.echo(1));
                 assertThat(good.read().opaque()).isEqualTo(1);
             }
@@ -165,7 +165,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void theBoundIsReachedBeforeTheMemoryOfAllIsUsedUp() {
+    void defaultPartialFrameBudgetStaysBelowDirectMemory() {
         int frame = 16 << 20;
         assertThat(RemotingServerConfig.partialBytes(247L << 20, frame))
                 .as("of the script's usual heap")
@@ -177,7 +177,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void aPeerThatTakesBytesIsHeardAndOneThatTakesNoneIsNot() throws Exception {
+    void readProgressCountsAsActivity() throws Exception {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
         Rig rig = new Rig(
@@ -187,26 +187,26 @@ class SlowReaderTest {
         try (rig;
                 Raw slow = peer(rig, null)) {
             slow.send(Raw.request(Ping.BIG, 1, 513, 0, SerializeType.ROCKETMQ));
-            Awaitility.await().until(() -> !rig.heard.results.isEmpty());
-            // What the system takes at first is no sign of life, but looks like one.
-            Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> !isHeardAfterSweep(rig, scheduler));
+            Awaitility.await().until(() -> !rig.events.results.isEmpty());
+            // The kernel's send buffer accepts the first bytes, which looks like activity of the peer.
+            Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> !isActiveAfterSweep(rig, scheduler));
 
             for (int i = 0; i < 5; i++) {
                 slow.socket.getInputStream().readNBytes(150_000);
-                Awaitility.await().until(() -> isHeardAfterSweep(rig, scheduler));
+                Awaitility.await().until(() -> isActiveAfterSweep(rig, scheduler));
             }
 
-            Awaitility.await().until(() -> !isHeardAfterSweep(rig, scheduler));
-            assertThat(isHeardAfterSweep(rig, scheduler)).isFalse();
+            Awaitility.await().until(() -> !isActiveAfterSweep(rig, scheduler));
+            assertThat(isActiveAfterSweep(rig, scheduler)).isFalse();
         }
     }
 
-    /** What is lent is kept from its owner until it has left: a log cannot give back the space of old messages. */
+    /** A queued zero-copy body is not released, so the commit log cannot free the space of old messages. */
     @Test
-    void aPeerThatKeepsTakingTooLittleIsClosed() throws Exception {
+    void peerThatKeepsReadingTooSlowlyIsClosed() throws Exception {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
-        CompletableFuture<Void> givenBack = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
         ByteBuffer part = ByteBuffer.allocateDirect(8 << 20);
         Rig rig = new Rig(
                 config -> bounded(null)
@@ -218,7 +218,7 @@ class SlowReaderTest {
                 scheduler);
         try (rig;
                 Raw slow = peer(rig, null)) {
-            rig.slow.complete(Reply.ok(ExtFields.EMPTY, new LentBody(List.of(part), () -> givenBack.complete(null))));
+            rig.slow.complete(Reply.ok(ExtFields.EMPTY, new LentBody(List.of(part), () -> released.complete(null))));
             slow.send(Raw.request(Ping.SLOW, 1, 513, 0, SerializeType.ROCKETMQ));
 
             // It may take 120 seconds, and 128 more for 8 MiB.
@@ -226,18 +226,18 @@ class SlowReaderTest {
                 slow.socket.getInputStream().readNBytes(150_000);
                 scheduler.advance(Duration.ofSeconds(10));
                 rig.server.turn().join();
-                assertThat(rig.heard.closed).as("after %d steps", i).isEmpty();
+                assertThat(rig.events.closed).as("after %d steps", i).isEmpty();
             }
             scheduler.advance(Duration.ofSeconds(30));
 
-            Awaitility.await().untilAsserted(() -> assertThat(rig.heard.closed).containsExactly(CloseCause.SLOW));
-            Awaitility.await().until(givenBack::isDone);
+            Awaitility.await().untilAsserted(() -> assertThat(rig.events.closed).containsExactly(CloseCause.SLOW));
+            Awaitility.await().until(released::isDone);
         }
     }
 
-    /** A second passes, and all event loops have looked at their connections. */
-    private static boolean isHeardAfterSweep(Rig rig, ManualScheduler scheduler) {
-        Connection connection = rig.heard.opened.get(0);
+    /** Advances one second, waits until all event loops have checked their connections, and reports new activity. */
+    private static boolean isActiveAfterSweep(Rig rig, ManualScheduler scheduler) {
+        Connection connection = rig.events.opened.get(0);
         long before = connection.heardNanos();
         scheduler.advance(Duration.ofSeconds(1));
         rig.server.turn().join();

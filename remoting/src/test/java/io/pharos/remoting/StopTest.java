@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 class StopTest {
 
     @Test
-    void newRequestsAreTurnedAwayAndOlderPeersServedDuringTheGrace() throws Exception {
+    void newPeersGetGoAwayAndOlderOnesAreServedDuringTheGracePeriod() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             raw.send(Raw.echo(1));
             raw.read();
             CompletableFuture<Void> end = rig.server.stop(Duration.ofSeconds(5));
             raw.send(Raw.request(Ping.ECHO, 2, 476, 0, SerializeType.JSON));
-            Command turnedAway = raw.read();
-            assertThat(turnedAway.code()).isEqualTo(1500);
-            assertThat(turnedAway.remark()).isEqualTo("please go away");
+            Command goAway = raw.read();
+            assertThat(goAway.code()).isEqualTo(1500);
+            assertThat(goAway.remark()).isEqualTo("please go away");
             raw.send(Raw.request(Ping.ECHO, 3, 475, 0, SerializeType.JSON));
             assertThat(raw.read().code()).isZero();
             assertThat(raw.isClosedByServer()).isTrue();
@@ -41,7 +41,7 @@ class StopTest {
     }
 
     @Test
-    void aSecondPortIsServedUntilTheStopAndAServerDoesWithoutWhereItIsTaken() throws Exception {
+    void secondPortIsServedUntilTheStopAndIsOptional() throws Exception {
         int free = TestPorts.reserve();
         try (Rig rig = new Rig()) {
             RemotingServer server = rig.another(free);
@@ -60,7 +60,7 @@ class StopTest {
     }
 
     @Test
-    void aRequestThatWasAcceptedIsAnsweredAfterTheStopBegan() throws Exception {
+    void acceptedRequestGetsItsResponseDuringTheStop() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             raw.send(Raw.join(Raw.request(Ping.SLOW, 1, 513, 0, SerializeType.JSON), Raw.echo(2)));
@@ -76,7 +76,7 @@ class StopTest {
     }
 
     @Test
-    void aJavaPeerThatIsTalkingGetsALastFrameThatStockClientsEndTheConnectionOn() throws Exception {
+    void activeJavaPeerGetsTheShutdownFrame() throws Exception {
         try (Rig rig = new Rig();
                 Raw raw = new Raw(rig.server.port())) {
             Command request = Command.request(Ping.ECHO, 7, ExtFields.EMPTY, Command.NO_BODY);
@@ -90,7 +90,7 @@ class StopTest {
     }
 
     @Test
-    void underLoadEveryAcceptedRequestIsAnswered() throws Exception {
+    void underLoadEveryAcceptedRequestGetsAResponse() throws Exception {
         for (int round = 0; round < 5; round++) {
             try (Rig rig = new Rig();
                     Raw raw = new Raw(rig.server.port())) {
@@ -105,12 +105,12 @@ class StopTest {
                     }
                 });
                 sender.start();
-                int answers = 0;
+                int responses = 0;
                 try {
                     while (true) {
                         raw.read();
-                        answers++;
-                        if (answers == 2_000) {
+                        responses++;
+                        if (responses == 2_000) {
                             CompletableFuture<Void> unused = rig.server.stop(Duration.ZERO);
                         }
                     }
@@ -119,7 +119,7 @@ class StopTest {
                 }
                 sender.join();
                 rig.server.stop(Duration.ZERO).get(60, TimeUnit.SECONDS);
-                assertThat(answers).isEqualTo(rig.heard.results.size());
+                assertThat(responses).isEqualTo(rig.events.results.size());
             }
         }
     }

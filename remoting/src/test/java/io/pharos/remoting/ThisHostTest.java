@@ -13,14 +13,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Loopback has many addresses, which stand for the outer ones of a host here. */
+/** Additional loopback addresses stand in for the external addresses of a host. */
 class ThisHostTest {
     private static final AddressList LOOPBACK = AddressList.parse("127.0.0.1");
     private static final RemotingServerConfig CONFIG =
             RemotingServerConfig.builder().bindAddress("127.0.0.2").build();
 
     @Test
-    void whoUsesTheHostsOuterAddressIsAsNearAsLoopback() throws Exception {
+    void hostsOwnExternalAddressCountsAsLoopback() throws Exception {
         assertThat(isLoopbackFrom("127.0.0.2")).isTrue();
         assertThat(isLoopbackFrom("127.0.0.3")).isFalse();
     }
@@ -35,7 +35,7 @@ class ThisHostTest {
 
             @Override
             public void closed(Connection connection, CloseCause cause) {
-                // Its end is the end of the test.
+                // The test ends when the connection closes.
             }
         };
         try (EventLoop timer = new EventLoop("timer");
@@ -45,7 +45,7 @@ class ThisHostTest {
                         .start();
                 Socket socket = new Socket(
                         InetAddress.getByName("127.0.0.2"), server.port(), InetAddress.getByName(source), 0)) {
-            // Who it is shows with the first bytes: they might announce somebody else.
+            // The peer is known only after the first bytes, because they could be a PROXY header.
             socket.getOutputStream().write(new byte[] {0, 0, 0, 100});
             Connection connection = opened.poll(60, TimeUnit.SECONDS);
             assertThat(connection).isNotNull();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TlsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void echo(Rig rig, @Nullable TlsClientConfig tls) throws Exception {
         RemotingClientConfig config =
@@ -56,7 +56,7 @@ class TlsTest {
 
     @Test
     void permissiveServesPlainAndTlsPeersOnOnePort() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = new Rig(config -> config.tls(config(TlsMode.PERMISSIVE, certificate)))) {
             echo(rig, null);
             echo(rig, TlsClientConfig.trustingAnybody());
@@ -103,17 +103,17 @@ class TlsTest {
 
     @Test
     void enforcingClosesPlainPeers() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = new Rig(config -> config.tls(config(TlsMode.ENFORCING, certificate)))) {
             echo(rig, TlsClientConfig.trustingAnybody());
             refused(rig, null);
-            assertThat(rig.heard.refusals).containsExactly(RemotingObserver.Refusal.TLS_MODE);
+            assertThat(rig.events.refusals).containsExactly(RemotingObserver.Refusal.TLS_MODE);
         }
     }
 
     @Test
     void disabledClosesTlsPeers() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = new Rig(config -> config.tls(config(TlsMode.DISABLED, certificate)))) {
             echo(rig, null);
             refused(rig, TlsClientConfig.trustingAnybody());
@@ -121,10 +121,10 @@ class TlsTest {
     }
 
     @Test
-    void aClientCertificateIsAskedForWhenItIsAMust() throws Exception {
-        TestCertificate server = TestCertificate.create(folder, "server");
-        TestCertificate client = TestCertificate.create(folder, "client");
-        TestCertificate stranger = TestCertificate.create(folder, "stranger");
+    void requiredClientCertificateIsVerified() throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
+        TestCertificate client = TestCertificate.create(directory, "client");
+        TestCertificate stranger = TestCertificate.create(directory, "stranger");
         TlsConfig config = new TlsConfig(
                 TlsMode.ENFORCING,
                 server.certificate(),
@@ -142,9 +142,9 @@ class TlsTest {
     }
 
     @Test
-    void aClientTrustsWhomItWasToldTo() throws Exception {
-        TestCertificate server = TestCertificate.create(folder, "server");
-        TestCertificate stranger = TestCertificate.create(folder, "stranger");
+    void clientTrustsOnlyTheConfiguredAuthorities() throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
+        TestCertificate stranger = TestCertificate.create(directory, "stranger");
         try (Rig rig = new Rig(config -> config.tls(config(TlsMode.ENFORCING, server)))) {
             echo(rig, TlsClientConfig.trusting(server.certificate()));
             refused(rig, TlsClientConfig.trusting(stranger.certificate()));
@@ -158,8 +158,8 @@ class TlsTest {
     }
 
     @Test
-    void aClientUsesTheVersionsAndCiphersItWasTold() throws Exception {
-        TestCertificate server = TestCertificate.create(folder, "server");
+    void clientUsesTheConfiguredVersionsAndCiphers() throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
         TlsConfig only13 = new TlsConfig(
                 TlsMode.ENFORCING,
                 server.certificate(),
@@ -182,10 +182,10 @@ class TlsTest {
     }
 
     @Test
-    void filesOfAClientThatCannotBeUsedAreNamedAtItsStart() throws Exception {
-        TestCertificate own = TestCertificate.create(folder, "own");
-        TestCertificate other = TestCertificate.create(folder, "other");
-        Path missing = folder.resolve("missing.pem");
+    void unusableClientFilesAreReportedAtStartup() throws Exception {
+        TestCertificate own = TestCertificate.create(directory, "own");
+        TestCertificate other = TestCertificate.create(directory, "other");
+        Path missing = directory.resolve("missing.pem");
         try (Rig rig = new Rig()) {
             for (TlsClientConfig unusable : List.of(
                     new TlsClientConfig(false, null, own.certificate(), null, null, List.of(), List.of()),
@@ -202,7 +202,7 @@ class TlsTest {
 
     @Test
     void nothingAfterAMalformedFrameIsRead() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "a");
+        TestCertificate certificate = TestCertificate.create(directory, "a");
         try (Rig rig = new Rig(config -> config.tls(config(TlsMode.ENFORCING, certificate)));
                 GatheringSocket plain = new GatheringSocket(rig.server.port());
                 Raw raw = new Raw(TestCertificate.trustingFactory(certificate)
@@ -214,18 +214,18 @@ class TlsTest {
             raw.send(Raw.echo(2));
             plain.sendGathered();
             assertThat(raw.isClosedByServer()).isTrue();
-            assertThat(rig.heard.results).containsExactly(0);
+            assertThat(rig.events.results).containsExactly(0);
         }
     }
 
     @Test
     void aChangedCertificateIsUsedForNewConnectionsAndABrokenOneIsNot() throws Exception {
-        TestCertificate old = TestCertificate.create(folder, "old");
-        TestCertificate fresh = TestCertificate.create(folder, "fresh");
+        TestCertificate old = TestCertificate.create(directory, "old");
+        TestCertificate fresh = TestCertificate.create(directory, "fresh");
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
-        Path certificate = Files.copy(old.certificate(), folder.resolve("used.pem"));
-        Path key = Files.copy(old.key(), folder.resolve("used.key"));
+        Path certificate = Files.copy(old.certificate(), directory.resolve("used.pem"));
+        Path key = Files.copy(old.key(), directory.resolve("used.key"));
         TlsConfig config = TlsConfig.of(TlsMode.ENFORCING, certificate, key);
         try (Rig rig = new Rig(builder -> builder.tls(config).drainTime(Duration.ZERO), clock, scheduler)) {
             SSLSocketFactory factory = TestCertificate.trustingFactory(old, fresh);

@@ -29,7 +29,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void aSecondsWorthComesAtOnceAndThenTheRateCounts() {
+    void allowsABurstOfOneSecondAndThenTheRate() {
         TokenBucket bucket = new TokenBucket(100, 0);
 
         assertThat(takeAll(bucket, 0)).isEqualTo(100);
@@ -42,7 +42,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void whatIsRefusedCostsNothing() {
+    void rejectedTakeCostsNothing() {
         TokenBucket bucket = new TokenBucket(1, 0);
         assertThat(bucket.take(0)).isTrue();
         for (int i = 0; i < 1_000; i++) {
@@ -53,7 +53,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void whatIsUsedAlreadyIsPaidForInItsTurn() {
+    void overdraftIsRepaidInOrder() {
         TokenBucket bucket = new TokenBucket(1_000, 0);
 
         assertThat(bucket.charge(1_000, 0)).isZero();
@@ -61,13 +61,13 @@ class TokenBucketTest {
         assertThat(bucket.charge(250, 0)).isEqualTo(SECOND * 3 / 4);
         assertThat(bucket.charge(250, SECOND)).isZero();
         assertThat(bucket.charge(0, SECOND)).isZero();
-        // The largest read that there is, at the largest and the smallest rate.
+        // The largest possible read, at the highest and the lowest rate.
         assertThat(new TokenBucket(1L << 40, 0).charge(Integer.MAX_VALUE, 0)).isNegative();
         assertThat(new TokenBucket(1, 0).charge(1 << 30, 0)).isEqualTo(((1L << 30) - 1) * SECOND);
     }
 
     @Test
-    void aClockThatWrapsChangesNothing() {
+    void toleratesClockWraparound() {
         long start = Long.MAX_VALUE - SECOND / 2;
         TokenBucket bucket = new TokenBucket(100, start);
 
@@ -78,7 +78,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void threadsTogetherGetNoMoreThanThereIs() throws Exception {
+    void concurrentThreadsGetNoMoreThanTheCapacity() throws Exception {
         int threads = 4;
         TokenBucket bucket = new TokenBucket(100_000, 0);
         ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -97,22 +97,22 @@ class TokenBucketTest {
         }
     }
 
-    /** Against the plain way: a purse that is filled as time passes, up to a second's worth. */
+    /** Compares with the simple model: a balance that refills over time, up to one second's worth. */
     @Property
-    void itIsAPurseThatTimeFills(
+    void matchesARefillingBucket(
             @ForAll @IntRange(min = 1, max = 50) int perSecond,
             @ForAll @Size(min = 1, max = 400) List<@LongRange(min = 0, max = 300_000_000) Long> gaps) {
         TokenBucket bucket = new TokenBucket(perSecond, 0);
         long price = SECOND / perSecond;
-        long purse = SECOND;
+        long balance = SECOND;
         long now = 0;
         for (long gap : gaps) {
             now += gap;
-            purse = Math.min(SECOND, purse + gap);
-            assertThat(bucket.isFull(now)).isEqualTo(purse == SECOND);
-            boolean affordable = purse >= price;
+            balance = Math.min(SECOND, balance + gap);
+            assertThat(bucket.isFull(now)).isEqualTo(balance == SECOND);
+            boolean affordable = balance >= price;
             assertThat(bucket.take(now)).isEqualTo(affordable);
-            purse -= affordable ? price : 0;
+            balance -= affordable ? price : 0;
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whether a server's event loops find time. */
+/** Checks whether the event loops of a server are responsive. */
 @Timeout(180)
 class TurnTest {
     private final EventLoop scheduler = new EventLoop("test");

@@ -46,7 +46,7 @@ class WireTest {
     }
 
     @Test
-    void pipelinedRequestsInOneWriteAreAllAnswered() throws Exception {
+    void pipelinedRequestsInOneWriteAllGetResponses() throws Exception {
         try (Raw raw = raw()) {
             byte[][] requests = new byte[1000][];
             for (int i = 0; i < requests.length; i++) {
@@ -63,7 +63,7 @@ class WireTest {
     }
 
     @Test
-    void aFrameThatComesByteByByteIsAnswered() throws Exception {
+    void frameSentByteByByteIsServed() throws Exception {
         try (Raw raw = raw()) {
             for (byte one : Raw.join(Raw.echo(1), Raw.echo(2))) {
                 raw.send(new byte[] {one});
@@ -74,12 +74,12 @@ class WireTest {
     }
 
     @Test
-    void aFrameCutAtEveryPlaceIsAnswered() throws Exception {
+    void frameSplitAtAnyPositionIsServed() throws Exception {
         byte[] two = Raw.join(Raw.echo(1), Raw.echo(2));
         try (Raw raw = raw()) {
-            for (int cut = 1; cut < two.length; cut++) {
-                raw.send(Arrays.copyOf(two, cut));
-                raw.send(Arrays.copyOfRange(two, cut, two.length));
+            for (int split = 1; split < two.length; split++) {
+                raw.send(Arrays.copyOf(two, split));
+                raw.send(Arrays.copyOfRange(two, split, two.length));
                 assertThat(raw.read().opaque()).isEqualTo(1);
                 assertThat(raw.read().opaque()).isEqualTo(2);
             }
@@ -115,18 +115,18 @@ class WireTest {
             assertThat(bad.isClosedByServer()).isTrue();
             good.send(Raw.echo(5));
             assertThat(good.read().opaque()).isEqualTo(5);
-            Awaitility.await().until(() -> rig.heard.malformed.get() == 1);
+            Awaitility.await().until(() -> rig.events.malformed.get() == 1);
         }
     }
 
     @Test
-    void goodFramesBeforeAMalformedOneAreAnswered() throws Exception {
+    void validFramesBeforeAMalformedOneAreServed() throws Exception {
         try (Raw raw = raw()) {
             raw.send(Raw.join(Raw.echo(1), Raw.echo(2), new byte[] {-1, -1, -1, -1}));
             assertThat(raw.read().opaque()).isEqualTo(1);
             assertThat(raw.read().opaque()).isEqualTo(2);
             assertThat(raw.isClosedByServer()).isTrue();
-            Awaitility.await().untilAsserted(() -> assertThat(rig.heard.closed).containsExactly(CloseCause.MALFORMED));
+            Awaitility.await().untilAsserted(() -> assertThat(rig.events.closed).containsExactly(CloseCause.MALFORMED));
         }
     }
 
@@ -164,26 +164,26 @@ class WireTest {
             (byte) 0x94
         };
         for (byte[] header : List.of(v1, v2)) {
-            rig.heard.opened.clear();
+            rig.events.opened.clear();
             try (Raw raw = raw()) {
                 raw.send(Raw.join(header, Raw.echo(1), Raw.echo(2)));
                 assertThat(raw.read().opaque()).isEqualTo(1);
                 assertThat(raw.read().opaque()).isEqualTo(2);
-                assertThat(rig.heard.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
+                assertThat(rig.events.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
             }
-            rig.heard.opened.clear();
+            rig.events.opened.clear();
             try (Raw raw = raw()) {
                 for (byte one : Raw.join(header, Raw.echo(3))) {
                     raw.send(new byte[] {one});
                 }
                 assertThat(raw.read().opaque()).isEqualTo(3);
-                assertThat(rig.heard.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
+                assertThat(rig.events.opened.get(0).peer()).isEqualTo("192.0.2.7:4711");
             }
         }
     }
 
     @Test
-    void aFrameShorterThanAProxySignatureIsAnsweredAtOnce() throws Exception {
+    void frameShorterThanAProxySignatureIsServedAtOnce() throws Exception {
         byte[] smallest = {0, 0, 0, 6, 0, 0, 0, 2, '{', '}'};
         try (Raw raw = raw()) {
             raw.send(smallest);
@@ -193,7 +193,7 @@ class WireTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 60_000, 65_535, 65_536, 70_000, 200_000, 262_144, 300_000, 1_000_000})
-    void anAnswerOfAnySizeIsSentWithoutWaitingForMore(int size) throws Exception {
+    void responseOfAnySizeIsSentWithoutWaitingForMore(int size) throws Exception {
         for (int code : new int[] {Ping.ECHO, Ping.WORKER}) {
             try (Raw raw = raw()) {
                 raw.send(Raw.withBody(Raw.request(code, 1, 513, 0, SerializeType.JSON), size));
@@ -211,7 +211,7 @@ class WireTest {
             }
             other.send(Raw.echo(1));
             assertThat(other.read().opaque()).isEqualTo(1);
-            assertThat(rig.heard.results).hasSizeLessThan(100);
+            assertThat(rig.events.results).hasSizeLessThan(100);
             for (int i = 0; i < 300; i++) {
                 assertThat(slow.read().opaque()).isEqualTo(i);
             }
@@ -225,7 +225,7 @@ class WireTest {
             try (Raw raw = raw()) {
                 raw.send(Raw.echo(i));
                 raw.read();
-                Connection connection = rig.heard.opened.get(i);
+                Connection connection = rig.events.opened.get(i);
                 connection.close();
                 if (i % 2 == 0) {
                     raw.send(new byte[] {-1, -1, -1, -1});
@@ -237,8 +237,8 @@ class WireTest {
             }
         }
         Awaitility.await().until(() -> rig.server.connections() == 0);
-        Awaitility.await().until(() -> rig.heard.closed.size() >= rounds);
-        assertThat(rig.heard.opened).hasSize(rounds);
-        assertThat(rig.heard.closed).hasSize(rounds);
+        Awaitility.await().until(() -> rig.events.closed.size() >= rounds);
+        assertThat(rig.events.opened).hasSize(rounds);
+        assertThat(rig.events.closed).hasSize(rounds);
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of addresses and networks, {@code 10.0.0.0/8;192.168.1.5;::1}. Immutable. Nothing is ever resolved: what is no
- * literal address is in no list.
+ * A list of addresses and networks, such as {@code 10.0.0.0/8;192.168.1.5;::1}. Immutable. Host names are never
+ * resolved, so only literal addresses match.
  */
 public final class AddressList {
     private final String text;
@@ -27,9 +27,9 @@ public final class AddressList {
     }
 
     /**
-     * Reads a list.
+     * Parses a list.
      *
-     * @param text addresses and networks in CIDR form, separated by semicolons or commas; empty for nobody
+     * @param text addresses and networks in CIDR form, separated by semicolons or commas; may be empty
      * @throws IllegalArgumentException naming the entry that is neither
      */
     public static AddressList parse(String text) {
@@ -53,7 +53,7 @@ public final class AddressList {
         return address != null && contains(address);
     }
 
-    /** Whether a text names a peer as {@link #contains(String)} reads it. */
+    /** Whether a text is a peer address in the form that {@link #contains(String)} accepts. */
     public static boolean isPeer(String text) {
         return literal(host(text)) != null;
     }
@@ -69,7 +69,7 @@ public final class AddressList {
         return inverted;
     }
 
-    /** As it was given. */
+    /** The text from which the list was parsed. */
     @Override
     public String toString() {
         return text;
@@ -89,7 +89,7 @@ public final class AddressList {
                 "[" + entry + "] is no address or network; write it as 10.1.2.3, 10.0.0.0/8, ::1 or fd00::/8");
     }
 
-    /** The number of bits, or -1 when it is none. */
+    /** Parses a prefix length. Returns -1 if it is invalid. */
     private static int prefix(String text, int all) {
         if (!text.matches("[0-9]{1,3}")) {
             return -1;

@@ -1,4 +1,4 @@
-/** Who may send what: addresses of peers. */
+/** Address lists for access control. */
 @NullMarked
 package io.pharos.remoting.access;
 

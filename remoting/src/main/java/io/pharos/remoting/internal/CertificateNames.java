@@ -14,7 +14,7 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** The names in the certificate that a TLS peer showed. */
+/** The names in the certificate that a TLS peer presented. */
 public final class CertificateNames {
     /** Kinds of alternative names whose values are texts: e-mail, DNS, URI, address (RFC 5280, 4.2.1.6). */
     private static final Set<Integer> TEXTS = Set.of(1, 2, 6, 7);
@@ -49,7 +49,7 @@ public final class CertificateNames {
                 }
             }
         } catch (InvalidNameException | CertificateParsingException unreadable) {
-            // A name that cannot be read is nobody's.
+            // A certificate with unreadable names identifies no one.
             return Set.of();
         }
         return Set.copyOf(names);

@@ -67,7 +67,7 @@ public final class PemFiles {
         throw new GeneralSecurityException("the private key is none of " + KEY_ALGORITHMS, last);
     }
 
-    /** Fails when the key is not that of the certificate, as it happens between the copies of two files. */
+    /** Throws if the key does not match the certificate, as happens while the two files are being replaced. */
     public static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
         String algorithm = switch (key.getAlgorithm().toUpperCase(Locale.ROOT)) {
             case "RSA" -> "SHA256withRSA";

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a remoting server's connection limits, rates, PROXY protocol and TLS settings to the port of another protocol.
- * Both ports share the limits. Thread-safe.
+ * Applies a remoting server's connection limits, rates, PROXY protocol and TLS settings to the port of another
+ * protocol. Both ports share the limits. Thread-safe.
  */
 public interface PortGuard {
     /**

@@ -36,7 +36,7 @@ class AddressListTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "localhost:9", "127.0.0.1.evil.example:9", "unknown", "127.1:9", "2130706433:9", "[", "a]"})
-    void whatIsNoAddressIsInNoList(String peer) {
+    void nonLiteralAddressNeverMatches(String peer) {
         assertThat(LIST.contains(peer)).isFalse();
         assertThat(AddressList.parse("0.0.0.0/0;::/0").contains(peer)).isFalse();
     }
@@ -52,7 +52,7 @@ class AddressListTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"host", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/", "::/129", "10.0.0/8", "*", "10.0.0.1:9876"})
-    void whatIsNoNetworkIsNamed(String entry) {
+    void invalidEntryIsNamed(String entry) {
         assertThatThrownBy(() -> AddressList.parse("10.0.0.1;" + entry))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("[" + entry + "] is no address or network");

@@ -1,7 +1,7 @@
 package io.pharos.remoting;
 
-/** Tells two observers what one is told, in their order. */
-record TwoObservers(RemotingObserver first, RemotingObserver second) implements RemotingObserver {
+/** Forwards each event to two observers, in order. */
+record CompositeObserver(RemotingObserver first, RemotingObserver second) implements RemotingObserver {
     @Override
     public void answered(int code, int result, boolean oneWay, long nanos) {
         first.answered(code, result, oneWay, nanos);
