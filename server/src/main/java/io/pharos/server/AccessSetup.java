@@ -23,11 +23,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the configuration means for who may send what.
+ * The access control objects that the configuration defines.
  *
- * @param rules of the planes
- * @param credentials that requests may be signed with at present; null when there are none and never will be
- * @param peerCredential what this server signs with towards others at present; null when it does not
+ * @param rules the rule of each plane
+ * @param credentials supplies the credentials that may currently sign requests; null if none are configured
+ * @param peerCredential supplies the credential with which this server signs requests to others; null if it does not
+ *     sign
  */
 public record AccessSetup(
         AccessRules rules,
@@ -38,17 +39,17 @@ public record AccessSetup(
     private static final Duration RELOAD_PERIOD = Duration.ofSeconds(2);
 
     /**
-     * Reads the credentials and goes on doing so.
+     * Loads the credentials and reloads them periodically.
      *
-     * @param planes of the server's requests
-     * @param disk runs what blocks on the disk
-     * @throws IOException when the credentials cannot be used
+     * @param planes the planes of the server's requests
+     * @param disk runs blocking file reads
+     * @throws IOException if the credentials are unusable
      */
     public static AccessSetup of(Settings config, Planes planes, Clock clock, Scheduler disk) throws IOException {
         return of(config, planes, clock, disk, config.get(ServerKeys.BROKER_SIGNED));
     }
 
-    /** The same for a server that decides itself whether the broker plane needs signatures. */
+    /** Loads the credentials for a server that decides itself whether the broker plane needs signatures. */
     public static AccessSetup of(Settings config, Planes planes, Clock clock, Scheduler disk, boolean brokerSigned)
             throws IOException {
         SecretKeys.Pair shared = sharedCredential(config);
@@ -86,9 +87,9 @@ public record AccessSetup(
     }
 
     /**
-     * Shows how many requests were refused.
+     * Registers the metric of denied requests.
      *
-     * @param others that were refused by rules beside these
+     * @param others the number of requests that other checks have denied
      */
     public void show(ServerMetrics metrics, LongSupplier others) {
         metrics.counter(
@@ -118,7 +119,7 @@ public record AccessSetup(
             throw new IOException("peerAccessKey=" + accessKey + " is not in the credentialsFile "
                     + config.get(ServerKeys.CREDENTIALS_FILE) + "; add it there");
         }
-        // Taken out of the file later it is still what this server signs with; the others refuse it.
+        // If the credential is later removed from the file, this server still signs with it, and the others reject it.
         return () -> {
             Credentials.Entry now = current.get().find(accessKey);
             return (now == null ? first : now).credential();

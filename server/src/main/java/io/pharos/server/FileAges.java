@@ -6,7 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** How long ago a file that is kept in generations was last written, by the times on the disk. Thread-safe. */
+/** Computes the age of a generational file from its modification times on disk. Thread-safe. */
 final class FileAges {
     private final Clock clock;
 
@@ -15,17 +15,18 @@ final class FileAges {
     }
 
     /**
-     * Seconds since the newest generation was written; negative when that was never, NaN when the folder can't be read.
+     * Seconds since the newest generation was written. Negative if there is none, and NaN if the directory is
+     * unreadable.
      *
-     * @param file that the generations are named by, see {@link io.pharos.base.GenerationalFile}
+     * @param file the base name of the generations; see {@link io.pharos.base.GenerationalFile}
      */
     double seconds(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null || !Files.isDirectory(folder)) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
             return -1;
         }
         long newest = -1;
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, entry -> isGeneration(entry, file))) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, entry -> isGeneration(entry, file))) {
             for (Path generation : found) {
                 newest = Math.max(newest, Files.getLastModifiedTime(generation).toMillis());
             }

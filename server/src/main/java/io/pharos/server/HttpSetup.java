@@ -11,17 +11,17 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration means for the HTTP endpoint. */
+/** Creates the HTTP endpoint from the configuration. */
 public final class HttpSetup {
     private static final int OFF = -1;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private HttpSetup() {}
 
     /**
-     * Starts it; null when it is switched off.
+     * Starts the endpoint. Returns null if it is disabled.
      *
-     * @throws BindFailed when the address can't be listened on
+     * @throws BindFailed if the address cannot be bound
      */
     public static @Nullable HttpEndpoint start(
             Settings config, PrometheusRegistry metrics, Vitals vitals, Scheduler scheduler, Clock clock)
@@ -36,7 +36,8 @@ public final class HttpSetup {
                 ", which is " + ServerKeys.LISTEN_PORT.name()
                         + " + 10000 unless it is set, or switch the metrics endpoint off with "
                         + ServerKeys.METRICS_PORT.name() + "=" + OFF);
-        HttpEndpoint.Setup setup = new HttpEndpoint.Setup(config.get(ServerKeys.METRICS_ADDRESS), port, keys, PATIENCE);
+        HttpEndpoint.Setup setup =
+                new HttpEndpoint.Setup(config.get(ServerKeys.METRICS_ADDRESS), port, keys, REQUEST_TIMEOUT);
         return HttpEndpoint.start(setup, metrics, vitals::health, vitals::readiness, scheduler, clock);
     }
 }

@@ -8,17 +8,17 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The connections by id, so that one can be asked or closed by who knows its id. Thread-safe. */
+/** The open connections by id, so that other code can call or close one by its id. Thread-safe. */
 public final class OpenConnections implements ConnectionListener {
     private final ConcurrentMap<Long, Connection> byId = new ConcurrentHashMap<>();
     private final LongConsumer onClosed;
     private final LongConsumer onLost;
 
     /**
-     * Creates it without connections.
+     * Creates an empty registry.
      *
-     * @param onClosed is given the id of each connection that ended; must not block
-     * @param onLost is given instead the id of each whose peer is gone without a word; must not block
+     * @param onClosed receives the id of each closed connection; must not block
+     * @param onLost receives the id instead if the peer was lost without closing the connection; must not block
      */
     public OpenConnections(LongConsumer onClosed, LongConsumer onLost) {
         this.onClosed = onClosed;
@@ -36,18 +36,18 @@ public final class OpenConnections implements ConnectionListener {
         (cause == CloseCause.LOST ? onLost : onClosed).accept(connection.id());
     }
 
-    /** One of them; null when it is gone. */
+    /** Returns a connection, or null if it is closed. */
     public @Nullable Connection find(long connectionId) {
         return byId.get(connectionId);
     }
 
-    /** Where a connection comes from; null when it is gone. */
+    /** Returns the peer address of a connection, or null if it is closed. */
     public @Nullable String peer(long connectionId) {
         Connection connection = byId.get(connectionId);
         return connection == null ? null : connection.peer();
     }
 
-    /** Closes a connection; does nothing when it is gone. */
+    /** Closes a connection if it is still open. */
     public void close(long connectionId) {
         Connection connection = byId.get(connectionId);
         if (connection != null) {
@@ -55,7 +55,7 @@ public final class OpenConnections implements ConnectionListener {
         }
     }
 
-    /** How many there are. */
+    /** The number of open connections. */
     public int size() {
         return byId.size();
     }

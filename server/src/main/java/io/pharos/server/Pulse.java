@@ -9,33 +9,33 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks threads whether they still find time for a task. Thread-safe. */
+/** A liveness check that tests whether a thread still runs tasks. Thread-safe. */
 public final class Pulse {
     private final String name;
     private final Supplier<? extends Future<?>> task;
-    private final Duration patience;
-    private Future<?> asked = CompletableFuture.completedFuture(null);
+    private final Duration timeout;
+    private Future<?> pending = CompletableFuture.completedFuture(null);
 
     /**
-     * Asks nobody yet.
+     * Creates a check.
      *
-     * @param name of what is asked, as the subject of a sentence
-     * @param task hands over a task; done when it has run
-     * @param patience for which {@link #problem} waits
+     * @param name of the checked thread, as the subject of a sentence
+     * @param task submits a task, and returns a future that completes when it has run
+     * @param timeout how long {@link #problem} waits
      */
-    public Pulse(String name, Supplier<? extends Future<?>> task, Duration patience) {
+    public Pulse(String name, Supplier<? extends Future<?>> task, Duration timeout) {
         this.name = name;
         this.task = task;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
-    /** What is wrong, in a sentence, waiting for an answer; null when nothing is. */
+    /** Submits a task and waits for it. Returns a sentence that describes the problem, or null if there is none. */
     public @Nullable String problem() {
         try {
-            Object unused = next().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            Object unused = next().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return null;
         } catch (TimeoutException stuck) {
-            return name + " did not answer within " + patience.toMillis() + " ms";
+            return name + " did not respond within " + timeout.toMillis() + " ms";
         } catch (ExecutionException ended) {
             return name + " has ended";
         } catch (InterruptedException stop) {
@@ -44,11 +44,11 @@ public final class Pulse {
         }
     }
 
-    /** One task at a time: those who ask while it is stuck wait for the same, so that none pile up. */
+    /** Keeps one task in flight. While it is stuck, all callers wait for the same one, so that tasks do not pile up. */
     private synchronized Future<?> next() {
-        if (asked.isDone()) {
-            asked = task.get();
+        if (pending.isDone()) {
+            pending = task.get();
         }
-        return asked;
+        return pending;
     }
 }

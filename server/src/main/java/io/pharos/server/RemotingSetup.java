@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration means for the transport. */
+/** Creates the transport settings from the configuration. */
 public final class RemotingSetup {
     private RemotingSetup() {}
 
-    /** What is listened on, and with which bounds. */
+    /** The server's address and limits. */
     public static RemotingServerConfig of(Settings config) {
         RemotingServerConfig.Builder setup = RemotingServerConfig.builder()
                 .bindAddress(config.get(ServerKeys.BIND_ADDRESS))
@@ -45,7 +45,7 @@ public final class RemotingSetup {
         return setup.build();
     }
 
-    /** The client for what the server sends by itself. */
+    /** The settings of the client for the server's outgoing requests. */
     public static RemotingClientConfig ofClient(Settings config) {
         if (!config.get(ServerKeys.TLS_ENABLE)) {
             return RemotingClientConfig.DEFAULT;

@@ -15,18 +15,18 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How long requests took, by request code and result: {@code rocketmq_rpc_latency_milliseconds}. Counted without a lock, and without
- * an allocation once a pair was seen, because a route query is done in microseconds. Thread-safe.
+ * Request latencies by request code and result: {@code rocketmq_rpc_latency_milliseconds}. Recording takes no lock, and
+ * allocates only for the first occurrence of a pair, because a route query takes only microseconds. Thread-safe.
  *
- * <p>Codes that this server does not answer share one row and results that it does not tell apart one column, so that no
- * peer can make it grow.
+ * <p>Unsupported request codes share one row, and unlisted results share one column, so that no peer can make the table
+ * grow.
  *
- * <p>Source of name, labels and the buckets from 1 ms on: what a broker of the original 5.5.0 shows ({@code
- * RemotingMetricsManager}), in whole milliseconds.
+ * <p>Source of the name, the labels and the buckets from 1 ms: Apache RocketMQ 5.5.0's broker
+ * ({@code RemotingMetricsManager}), which reports whole milliseconds.
  */
 final class RequestLatencies implements Collector {
     private static final String NAME = "rocketmq_rpc_latency_milliseconds";
-    private static final String HELP = "Milliseconds from the read of a request to its answer.";
+    private static final String HELP = "Milliseconds from reading a request to its response.";
     private static final int DENSE_CODES = 3_072;
 
     /** The codes that Pharos adds, see {@code docs/protocol-extensions.md}. */
@@ -37,7 +37,7 @@ final class RequestLatencies implements Collector {
     private static final int POP_CODES = 102;
     private static final String OTHER = "other";
 
-    /** Upper bounds; those of the original and more, as most answers here take less than its first. */
+    /** The upper bounds: Apache RocketMQ's and more, because most requests here take less than its first bound. */
     private static final double[] BOUNDS_MILLIS = {
         0.01, 0.03, 0.1, 0.3, 1, 3, 5, 7, 10, 30, 100, 300, 1_000, 2_000, 3_000, Double.POSITIVE_INFINITY
     };
@@ -100,10 +100,10 @@ final class RequestLatencies implements Collector {
     private final AtomicReferenceArray<Cell> cells;
 
     /**
-     * Counts nothing yet.
+     * Creates an empty histogram.
      *
      * @param node labels that identify the server
-     * @param known what this server answers
+     * @param known the requests that this server handles
      */
     RequestLatencies(Labels node, List<RequestSpec<?>> known) {
         this.node = node;
@@ -121,7 +121,7 @@ final class RequestLatencies implements Collector {
         cells = new AtomicReferenceArray<>(codes.length * COLUMNS);
     }
 
-    /** One more request. */
+    /** Records one request. */
     void add(int code, int result, boolean oneWay, long nanos) {
         int slot = slot(code);
         int row = slot < 0 ? 0 : rows[slot];
@@ -141,7 +141,7 @@ final class RequestLatencies implements Collector {
         for (int i = 0; i < cells.length(); i++) {
             Cell cell = cells.get(i);
             if (cell != null) {
-                snapshot.dataPoint(cell.shown(labels(i)));
+                snapshot.dataPoint(cell.snapshot(labels(i)));
             }
         }
         return snapshot.build();
@@ -163,7 +163,7 @@ final class RequestLatencies implements Collector {
                 .merge(node);
     }
 
-    /** Place of a code in the table of rows; -1 when it has none. */
+    /** The index of a code in the row table; -1 if it has none. */
     private static int slot(int code) {
         if (code >= FIRST_POP_CODE && code < FIRST_POP_CODE + POP_CODES) {
             return DENSE_CODES + EXTENSIONS + code - FIRST_POP_CODE;
@@ -212,14 +212,14 @@ final class RequestLatencies implements Collector {
             sumNanos.add(nanos);
         }
 
-        HistogramDataPointSnapshot shown(Labels labels) {
-            long[] shown = new long[counts.length];
-            for (int i = 0; i < shown.length; i++) {
-                shown[i] = counts[i].sum();
+        HistogramDataPointSnapshot snapshot(Labels labels) {
+            long[] buckets = new long[counts.length];
+            for (int i = 0; i < buckets.length; i++) {
+                buckets[i] = counts[i].sum();
             }
             return HistogramDataPointSnapshot.builder()
                     .labels(labels)
-                    .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS_MILLIS, shown))
+                    .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS_MILLIS, buckets))
                     .sum(sumNanos.sum() / NANOS_PER_MILLI)
                     .build();
         }

@@ -19,8 +19,8 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
- * What every server counts, in a registry of its own, so that several servers in one process keep apart. A server's own
- * metrics extend it. Thread-safe.
+ * The metrics that every server has. Each server has its own registry, so that several servers in one process stay
+ * separate. Subclasses add server-specific metrics. Thread-safe.
  */
 public class ServerMetrics implements RemotingObserver {
     private final Labels node;
@@ -38,48 +38,48 @@ public class ServerMetrics implements RemotingObserver {
             .register(registry);
     private final Counter malformed = Counter.builder()
             .name("pharos_malformed_frames_total")
-            .help("Connections that sent bytes that are no frame.")
+            .help("Connections that sent a malformed frame.")
             .register(registry);
     private final Counter requestsLimited = Counter.builder()
             .name("pharos_requests_limited_total")
-            .help("Requests that were not served, because their peer asks too often.")
+            .help("Requests that were rejected, because their peer exceeded its rate limit.")
             .register(registry);
-    private final Counter readsHeldUp = Counter.builder()
+    private final Counter readPauses = Counter.builder()
             .name("pharos_reads_held_up_total")
             .help("Times that a connection was not read for a while, because its peer sends too much.")
             .register(registry);
-    private final Counter damage = Counter.builder()
+    private final Counter corruptFiles = Counter.builder()
             .name("pharos_damaged_files_total")
             .help("Files that were found corrupt and set aside, by kind.")
             .labelNames("kind")
             .register(registry);
 
     /**
-     * Has counted nothing yet.
+     * Creates the metrics.
      *
-     * @param nodeType what the original calls such a server in its labels, such as {@code nameserver}
-     * @param answered the requests that it answers
+     * @param nodeType Apache RocketMQ's label value for this kind of server, such as {@code nameserver}
+     * @param handled the requests that the server handles
      */
-    public ServerMetrics(String nodeType, List<RequestSpec<?>> answered) {
-        this(nodeType, answered, Labels.EMPTY);
+    public ServerMetrics(String nodeType, List<RequestSpec<?>> handled) {
+        this(nodeType, handled, Labels.EMPTY);
     }
 
-    /** The same, with labels that identify this server in the {@code rocketmq_} metrics. */
-    public ServerMetrics(String nodeType, List<RequestSpec<?>> answered, Labels identity) {
+    /** Creates the metrics with labels that identify this server in the {@code rocketmq_} metrics. */
+    public ServerMetrics(String nodeType, List<RequestSpec<?>> handled, Labels identity) {
         this.node = identity.add("node_type", nodeType);
-        this.requests = new RequestLatencies(node, answered);
+        this.requests = new RequestLatencies(node, handled);
         registry.register(requests);
-        // Shown from the first scrape on, so that a first event is a rise and not a beginning.
+        // Export zero from the first scrape on, so that the first event appears as an increase.
         Stream.of(CloseCause.values()).forEach(cause -> closed.initLabelValues(word(cause)));
         Stream.of(Refusal.values()).forEach(refusal -> refused.initLabelValues(word(refusal)));
     }
 
-    /** Where all of it is shown from. */
+    /** The registry that holds all metrics of this server. */
     public final PrometheusRegistry registry() {
         return registry;
     }
 
-    /** Shows a number that is worked out when it is asked for. */
+    /** Registers a gauge that is computed at each scrape. */
     public final void gauge(String name, String help, DoubleSupplier value) {
         GaugeWithCallback.builder()
                 .name(name)
@@ -88,7 +88,7 @@ public class ServerMetrics implements RemotingObserver {
                 .register(registry);
     }
 
-    /** Shows numbers that are worked out when they are asked for, one for each set of label values. */
+    /** Registers a labelled gauge that is computed at each scrape. */
     public final void gauges(
             String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> values) {
         GaugeWithCallback.builder()
@@ -99,7 +99,7 @@ public class ServerMetrics implements RemotingObserver {
                 .register(registry);
     }
 
-    /** Shows a number that only rises and is worked out when it is asked for. */
+    /** Registers a counter that is read at each scrape. */
     public final void counter(String name, String help, DoubleSupplier value) {
         CounterWithCallback.builder()
                 .name(name)
@@ -108,7 +108,7 @@ public class ServerMetrics implements RemotingObserver {
                 .register(registry);
     }
 
-    /** Shows numbers that only rise and are worked out when they are asked for, one for each set of label values. */
+    /** Registers a labelled counter that is read at each scrape. */
     public final void counters(
             String name, String help, List<String> labels, Consumer<CounterWithCallback.Callback> values) {
         CounterWithCallback.builder()
@@ -120,9 +120,9 @@ public class ServerMetrics implements RemotingObserver {
     }
 
     /**
-     * Shows work that waits for a thread. Source of name and label: the original's brokers.
+     * Registers the queue lengths of thread pools. Source of the name and label: Apache RocketMQ's brokers.
      *
-     * @param lengths by name of the pool
+     * @param lengths by pool name
      */
     public final void waiting(Map<String, IntSupplier> lengths) {
         GaugeWithCallback.builder()
@@ -135,9 +135,9 @@ public class ServerMetrics implements RemotingObserver {
     }
 
     /**
-     * Shows how old what is on disk is.
+     * Registers the ages of persisted files.
      *
-     * @param files kept in generations, by kind
+     * @param files generational files, by kind
      */
     public final void files(Clock clock, Map<String, Path> files) {
         FileAges ages = new FileAges(clock);
@@ -153,9 +153,9 @@ public class ServerMetrics implements RemotingObserver {
                 }));
     }
 
-    /** Counts files that were found damaged. */
+    /** Counts files that were found corrupt. */
     public final void damaged(String kind, int files) {
-        damage.labelValues(kind).inc(files);
+        corruptFiles.labelValues(kind).inc(files);
     }
 
     @Override
@@ -185,10 +185,10 @@ public class ServerMetrics implements RemotingObserver {
 
     @Override
     public final void readingHeldUp() {
-        readsHeldUp.inc();
+        readPauses.inc();
     }
 
-    /** The value of a label that stands for a constant. */
+    /** The label value for an enum constant. */
     protected static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }

@@ -3,31 +3,34 @@ package io.pharos.server;
 import io.pharos.server.http.Check;
 import java.util.List;
 
-/** Whether a server works and whether it should be asked, for those who probe it. Thread-safe. */
+/** The health and readiness state of a server, for probes. Thread-safe. */
 public final class Vitals {
-    private volatile State state = State.without(Phase.STARTING);
+    private volatile State state = State.notReady(Phase.STARTING);
 
     /**
-     * It answers requests from now on.
+     * Marks the server as serving.
      *
-     * @param readiness whether peers should be sent here
-     * @param pulses of the threads without which nothing goes on
+     * @param readiness whether peers should be sent to this server
+     * @param pulses the liveness checks of its essential threads
      */
     public void serving(Check readiness, List<Pulse> pulses) {
         state = new State(Phase.SERVING, readiness, List.copyOf(pulses));
     }
 
-    /** It is about to end; nobody new should come. */
+    /** Marks the server as stopping, and therefore not ready. */
     public void stopping() {
-        state = State.without(Phase.STOPPING);
+        state = State.notReady(Phase.STOPPING);
     }
 
-    /** Whether its threads get to work. A server that starts or stops is not to be restarted for it: that is good. */
+    /**
+     * Whether the essential threads respond. A server that is starting or stopping counts as healthy, so that it is not
+     * restarted.
+     */
     public Check.Verdict health() {
         State current = state;
         for (Pulse pulse : current.pulses()) {
             String problem = pulse.problem();
-            // While it stops, one thread after the other ends.
+            // During shutdown the threads end one after another, which is not a failure.
             if (problem != null && state.phase() == Phase.SERVING) {
                 return Check.Verdict.bad(problem);
             }
@@ -52,9 +55,9 @@ public final class Vitals {
         }
     }
 
-    /** What probes are answered from. */
+    /** The state from which probes are served. */
     private record State(Phase phase, Check readiness, List<Pulse> pulses) {
-        static State without(Phase phase) {
+        static State notReady(Phase phase) {
             return new State(phase, () -> Check.Verdict.bad(phase.sentence), List.of());
         }
     }

@@ -1,4 +1,7 @@
-/** What every server needs around its subject: how its configuration becomes a transport, rules, metrics and probes. */
+/**
+ * The infrastructure that every server needs: it turns the configuration into a transport, access rules, metrics and
+ * probes.
+ */
 @NullMarked
 package io.pharos.server;
 

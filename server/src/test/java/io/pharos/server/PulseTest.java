@@ -12,34 +12,34 @@ class PulseTest {
     private static final Duration SHORT = Duration.ofMillis(1);
 
     @Test
-    void whatAnswersHasNoProblem() {
+    void responsiveThreadHasNoProblem() {
         assertThat(new Pulse("it", () -> CompletableFuture.completedFuture(true), SHORT).problem())
                 .isNull();
     }
 
     @Test
-    void whatIsStuckIsAskedOnceHoweverOftenOneLooks() {
-        AtomicInteger asked = new AtomicInteger();
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    void stuckThreadGetsOnlyOneTask() {
+        AtomicInteger submitted = new AtomicInteger();
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
         Pulse pulse = new Pulse(
                 "the writer",
                 () -> {
-                    asked.incrementAndGet();
-                    return answer;
+                    submitted.incrementAndGet();
+                    return response;
                 },
                 SHORT);
         for (int i = 0; i < 10; i++) {
-            assertThat(pulse.problem()).isEqualTo("the writer did not answer within 1 ms");
+            assertThat(pulse.problem()).isEqualTo("the writer did not respond within 1 ms");
         }
-        assertThat(asked).hasValue(1);
+        assertThat(submitted).hasValue(1);
 
-        answer.complete(true);
+        response.complete(true);
         assertThat(pulse.problem()).isNull();
-        assertThat(asked).hasValue(2);
+        assertThat(submitted).hasValue(2);
     }
 
     @Test
-    void whatHasEndedIsAProblem() {
+    void terminatedThreadIsAProblem() {
         assertThat(new Pulse(
                                 "the writer",
                                 () -> CompletableFuture.failedFuture(new RejectedExecutionException()),

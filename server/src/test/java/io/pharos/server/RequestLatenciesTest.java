@@ -22,7 +22,7 @@ class RequestLatenciesTest {
     private final RequestLatencies latencies = new RequestLatencies(Labels.of("node_type", "nameserver"), KNOWN);
 
     @Test
-    void whatIsKnownIsToldApart() {
+    void knownCodesAndResultsHaveTheirOwnSeries() {
         latencies.add(105, 0, false, MICRO);
         latencies.add(105, 0, false, MICRO);
         latencies.add(105, 17, false, MICRO);
@@ -30,7 +30,7 @@ class RequestLatenciesTest {
         latencies.add(904, 0, true, MICRO);
         latencies.add(31_001, 16, false, MICRO);
 
-        assertThat(shown())
+        assertThat(series())
                 .containsExactlyInAnyOrder(
                         "get_routeinfo_by_topic success success 2",
                         "get_routeinfo_by_topic topic_not_exist success 1",
@@ -40,7 +40,7 @@ class RequestLatenciesTest {
     }
 
     @Test
-    void whatIsNotKnownSharesARowAndAColumn() {
+    void unknownCodesAndResultsShareOneSeries() {
         for (int code = -3_000; code < 40_000; code++) {
             if (code != 105 && code != 904 && code != 31_001) {
                 latencies.add(code, 3, false, MICRO);
@@ -54,7 +54,7 @@ class RequestLatenciesTest {
             }
         }
 
-        assertThat(shown())
+        assertThat(series())
                 .containsExactlyInAnyOrder(
                         "other request_code_not_supported success 42999", "get_routeinfo_by_topic other success 19896");
     }
@@ -79,7 +79,7 @@ class RequestLatenciesTest {
     }
 
     @Test
-    void aCodeThatHasNoRoomIsRefused() {
+    void codeOutsideAllRangesIsRejected() {
         RequestSpec<Request> far = new RequestSpec<>(20_000, "FAR", command -> {
             throw new IllegalStateException();
         });
@@ -89,7 +89,7 @@ class RequestLatenciesTest {
                 .hasMessageContaining("20000");
     }
 
-    private List<String> shown() {
+    private List<String> series() {
         return latencies.collect().getDataPoints().stream()
                 .map(point -> point.getLabels().get("request_code")
                         + " " + point.getLabels().get("response_code")

@@ -14,26 +14,26 @@ class VitalsTest {
     private final Vitals vitals = new Vitals();
 
     @Test
-    void whileItStartsItIsHealthyAndNotReady() {
+    void startingServerIsHealthyAndNotReady() {
         assertThat(vitals.health().good()).isTrue();
         assertThat(vitals.readiness())
                 .isEqualTo(Check.Verdict.bad("starting: loading files, requests are not served yet"));
     }
 
     @Test
-    void whoIsStuckIsNamed() {
+    void healthNamesTheStuckThread() {
         vitals.serving(
                 READY,
                 List.of(
                         pulse("one", CompletableFuture.completedFuture(true)),
                         pulse("the writer", new CompletableFuture<>())));
 
-        assertThat(vitals.health()).isEqualTo(Check.Verdict.bad("the writer did not answer within 1 ms"));
+        assertThat(vitals.health()).isEqualTo(Check.Verdict.bad("the writer did not respond within 1 ms"));
         assertThat(vitals.readiness()).isEqualTo(Check.Verdict.good("ready"));
     }
 
     @Test
-    void whileItStopsItIsHealthyAndNotReady() {
+    void stoppingServerIsHealthyAndNotReady() {
         vitals.serving(READY, List.of(pulse("the writer", new CompletableFuture<>())));
         vitals.stopping();
 
@@ -42,7 +42,7 @@ class VitalsTest {
                 .isEqualTo(Check.Verdict.bad("stopping: finishing accepted requests, new ones are rejected"));
     }
 
-    private static Pulse pulse(String name, CompletableFuture<Boolean> answer) {
-        return new Pulse(name, () -> answer, Duration.ofMillis(1));
+    private static Pulse pulse(String name, CompletableFuture<Boolean> response) {
+        return new Pulse(name, () -> response, Duration.ofMillis(1));
     }
 }

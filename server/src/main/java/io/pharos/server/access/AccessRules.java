@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the senders of each plane's requests must be. Immutable but for what it counts; thread-safe. */
+/** The access requirements for the requests of each plane. Immutable except for its counter; thread-safe. */
 public final class AccessRules {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRules.class);
 
@@ -36,20 +36,19 @@ public final class AccessRules {
     private final boolean signing;
     private final Supplier<Credentials> credentials;
     private final LongAdder refusals;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final BiFunction<Connection, Command, Credentials.@Nullable Entry> otherSigners;
 
     /**
-     * The rule of one plane; whatever it asks for must be there together.
+     * The rule of one plane. A request must meet all of its requirements.
      *
-     * @param name of the plane's keys in the configuration: {@code operator} for {@code operatorAllow}, {@code operatorSigned}
-     *     and {@code operatorCertificates}
+     * @param name of the plane's keys in the configuration: {@code operator} for {@code operatorAllow},
+     *     {@code operatorSigned} and {@code operatorCertificates}
      * @param allowed addresses; null for all
      * @param signed whether requests must be signed
-     * @param certificates names of which the sender's certificate must have one; empty asks for none
+     * @param certificates the sender's certificate must have one of these names; empty for no requirement
      */
     public record Rule(String name, @Nullable AddressList allowed, boolean signed, Set<String> certificates) {
-        /** Copies the names. */
         public Rule {
             certificates = Set.copyOf(certificates);
         }
@@ -58,7 +57,7 @@ public final class AccessRules {
             return certificates.isEmpty() || !Collections.disjoint(certificates, connection.certificateNames());
         }
 
-        boolean asksForNothing() {
+        boolean isUnrestricted() {
             return allowed == null && !signed && certificates.isEmpty();
         }
     }
@@ -66,24 +65,24 @@ public final class AccessRules {
     /**
      * Creates the rules.
      *
-     * @param server what refusals call it, such as {@code name server}
+     * @param server the server's name in error messages, such as {@code name server}
      * @param planes of its requests
      * @param rules of all planes
-     * @param credentials that requests may be signed with at present; null when there are none and never will be
-     * @param noise bounds the log lines that peers cause
+     * @param credentials supplies the credentials that may currently sign requests; null if none are configured
+     * @param logLimiter limits the log lines that peers can cause
      */
     public AccessRules(
             String server,
             Planes planes,
             Map<Plane, Rule> rules,
             @Nullable Supplier<Credentials> credentials,
-            LogLimiter noise) {
+            LogLimiter logLimiter) {
         this.server = server;
         this.planes = planes;
         this.rules = new EnumMap<>(rules);
         this.signing = credentials != null;
         this.credentials = credentials == null ? () -> Credentials.NONE : credentials;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
         refusals = new LongAdder();
         otherSigners = (connection, command) -> null;
         for (Plane plane : Plane.values()) {
@@ -100,25 +99,28 @@ public final class AccessRules {
         signing = base.signing;
         credentials = base.credentials;
         refusals = base.refusals;
-        noise = base.noise;
+        logLimiter = base.logLimiter;
         this.otherSigners = otherSigners;
     }
 
-    /** The same rules, which ask a function for the verified signer of a request that names no known credential. */
+    /**
+     * Returns the same rules with a fallback, which finds the verified signer of a request that names no known
+     * credential.
+     */
     public AccessRules withSigners(BiFunction<Connection, Command, Credentials.@Nullable Entry> others) {
         return new AccessRules(this, others);
     }
 
-    /** What stands before a request's handler; null when everybody may send it and nobody wants to know who did. */
+    /** The access check for a request type. Null if anyone may send it and the caller's identity is not needed. */
     public @Nullable Gate gate(RequestSpec<?> request) {
         return gate(request, planes.of(request));
     }
 
-    /** The same for a request whose plane the caller knows. */
+    /** The access check for a request whose plane the caller knows. */
     public @Nullable Gate gate(RequestSpec<?> request, Plane plane) {
         Rule rule = rule(plane);
         boolean identifies = signing && plane != Plane.CLIENT;
-        if (rule.asksForNothing() && !identifies) {
+        if (rule.isUnrestricted() && !identifies) {
             return null;
         }
         return (connection, command) -> {
@@ -139,7 +141,7 @@ public final class AccessRules {
             if (rule.signed()) {
                 throw refused(request, connection, notSigned(rule, plane, accessKey(connection, command), signer));
             }
-            // As in the original, which ignores signatures: one that is wrong, or not for this plane, is none.
+            // A wrong signature, or one for another plane, counts as none. Apache RocketMQ also ignores signatures.
             return null;
         };
     }
@@ -180,10 +182,10 @@ public final class AccessRules {
     }
 
     /**
-     * Whether a peer's address is one that may not send a request.
+     * Checks whether a peer's address may send a request.
      *
      * @param peer {@code ip} or {@code ip:port}, an IPv6 address in brackets
-     * @return the key of the configuration that keeps it out; null when it may
+     * @return the configuration key that denies it; null if it is allowed
      */
     public @Nullable String refusedBy(RequestSpec<?> request, String peer) {
         Rule rule = rule(planes.of(request));
@@ -191,7 +193,7 @@ public final class AccessRules {
         return allowed == null || allowed.contains(peer) ? null : rule.name() + "Allow";
     }
 
-    /** Requests so far that were refused. */
+    /** The number of denied requests so far. */
     public long refusals() {
         return refusals.sum();
     }
@@ -231,7 +233,7 @@ public final class AccessRules {
 
     private RequestFailed refused(RequestSpec<?> request, Connection connection, String why) {
         refusals.increment();
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "request not allowed request=[{}] peer=[{}] reason=[{}]",
                     request.name(),

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Who may sign, for what. Deeply immutable. */
+/** The credentials that may sign requests, with their permissions. Deeply immutable. */
 public final class Credentials {
-    /** Nobody. */
+    /** No credentials. */
     public static final Credentials NONE = new Credentials(Map.of());
 
     private static final int MAX_ACCESS_KEY = 128;
@@ -30,8 +30,8 @@ public final class Credentials {
     private static final String NO_JSON =
             "it is not JSON of the form {\"credentials\": [{\"accessKey\": ..., \"secretKey\": ...}]}";
 
-    /** Marks refusals whose remark is ours. */
-    private static final int OURS = -1;
+    /** Marks errors whose remark this class wrote, as opposed to the parser. */
+    private static final int OWN_ERROR = -1;
 
     private final Map<String, Entry> entries;
 
@@ -43,10 +43,9 @@ public final class Credentials {
      * One credential.
      *
      * @param planes whose requests it may sign
-     * @param brokers names that nobody else may register
+     * @param brokers broker names that no other credential may register
      */
     public record Entry(Credential credential, Set<Plane> planes, Set<String> brokers) {
-        /** Copies the sets. */
         public Entry {
             planes = Set.copyOf(planes);
             brokers = Set.copyOf(brokers);
@@ -55,15 +54,15 @@ public final class Credentials {
 
     /**
      * Reads the text of a credentials file: {@code {"credentials": [{"accessKey": "...", "secretKey": "...", "planes":
-     * ["operator"], "brokers": ["broker-a"]}]}}; without {@code planes} a credential is good for all.
+     * ["operator"], "brokers": ["broker-a"]}]}}; without {@code planes} a credential is valid on all planes.
      *
-     * @throws IllegalArgumentException that says what is wrong, and shows no secret
+     * @throws IllegalArgumentException that describes the error without revealing a secret
      */
     public static Credentials parse(byte[] text) {
         try {
             return Json.readStart(WHAT, text, Credentials::readWithLineNumbers);
         } catch (RequestFailed unreadable) {
-            if (unreadable.code() == OURS) {
+            if (unreadable.code() == OWN_ERROR) {
                 throw new IllegalArgumentException(unreadable.remark());
             }
             long line = 1
@@ -82,9 +81,9 @@ public final class Credentials {
         } catch (JsonProcessingException syntax) {
             problem = describe(syntax) + "; " + NO_JSON;
         } catch (RequestFailed invalid) {
-            problem = invalid.code() == OURS ? invalid.remark() : "an object in { } is expected; " + NO_JSON;
+            problem = invalid.code() == OWN_ERROR ? invalid.remark() : "an object in { } is expected; " + NO_JSON;
         }
-        throw new RequestFailed(OURS, "line " + json.currentLocation().getLineNr() + ": " + problem);
+        throw new RequestFailed(OWN_ERROR, "line " + json.currentLocation().getLineNr() + ": " + problem);
     }
 
     /** The parser's own message is never shown, because it quotes the input, which may be a secret. */
@@ -108,14 +107,14 @@ public final class Credentials {
         Map<String, Entry> entries = new LinkedHashMap<>();
         Json.object(WHAT, json, (name, value) -> {
             if (!name.equals("credentials") || value.currentToken() != JsonToken.START_ARRAY) {
-                throw new RequestFailed(OURS, "its one member must be the array credentials");
+                throw new RequestFailed(OWN_ERROR, "its one member must be the array credentials");
             }
             while (value.nextToken() != JsonToken.END_ARRAY) {
                 add(entry(value, entries.size() + 1), entries);
             }
         });
         if (json.nextToken() != null) {
-            throw new RequestFailed(OURS, "unexpected text after the closing }");
+            throw new RequestFailed(OWN_ERROR, "unexpected text after the closing }");
         }
         return new Credentials(entries);
     }
@@ -123,7 +122,7 @@ public final class Credentials {
     private static void add(Entry entry, Map<String, Entry> entries) {
         String accessKey = entry.credential().accessKey();
         if (entries.put(accessKey, entry) != null) {
-            throw new RequestFailed(OURS, "accessKey[" + Quoted.bounded(accessKey) + "] is listed twice");
+            throw new RequestFailed(OWN_ERROR, "accessKey[" + Quoted.bounded(accessKey) + "] is listed twice");
         }
     }
 
@@ -133,19 +132,19 @@ public final class Credentials {
         return reader.entry();
     }
 
-    /** These and a credential for all planes, unless its name is taken. */
+    /** Returns these credentials plus one for all planes, unless its access key is already present. */
     public Credentials plus(Credential credential) {
         Map<String, Entry> all = new LinkedHashMap<>(entries);
         all.putIfAbsent(credential.accessKey(), new Entry(credential, EnumSet.allOf(Plane.class), Set.of()));
         return new Credentials(all);
     }
 
-    /** The credential of a name; null when it is unknown. */
+    /** The credential with an access key; null if it is unknown. */
     public @Nullable Entry find(String accessKey) {
         return entries.get(accessKey);
     }
 
-    /** Names of those that own a broker's name; usually empty. */
+    /** The access keys that own a broker name; usually empty. */
     public Set<String> ownersOf(String brokerName) {
         Set<String> owners = new HashSet<>();
         for (Entry entry : entries.values()) {
@@ -156,7 +155,7 @@ public final class Credentials {
         return owners;
     }
 
-    /** All of them, in no particular order. */
+    /** All credentials, in no particular order. */
     public Collection<Entry> all() {
         return entries.values();
     }
@@ -166,7 +165,7 @@ public final class Credentials {
         return "credentials" + entries.keySet();
     }
 
-    /** Collects the members of one. */
+    /** Collects the fields of one credential during parsing. */
     private static final class Reader {
         private final String where;
         private String accessKey = "";
@@ -238,7 +237,7 @@ public final class Credentials {
         }
 
         private RequestFailed problem(String what) {
-            return new RequestFailed(OURS, where + " " + what);
+            return new RequestFailed(OWN_ERROR, where + " " + what);
         }
     }
 }

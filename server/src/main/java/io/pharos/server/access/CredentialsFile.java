@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials as a file holds them now. Secrets of HMAC cannot be kept as hashes, so a file that others than its
- * owner can read is refused.
+ * The current credentials in a file. HMAC secrets cannot be stored as hashes, so a file that anyone but its owner can
+ * read is rejected.
  *
- * <p>{@link #current} is for any thread; {@link #reload} for one.
+ * <p>Any thread may call {@link #current}. Only one thread may call {@link #reload}.
  */
 public final class CredentialsFile {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialsFile.class);
@@ -45,13 +45,13 @@ public final class CredentialsFile {
     /**
      * Reads a file for the first time.
      *
-     * @throws IOException of one line that names the file, what is wrong with it, and the remedy
+     * @throws IOException with one line that names the file, the error and the remedy
      */
     public static CredentialsFile open(Path file) throws IOException {
         return open(file, UnaryOperator.identity());
     }
 
-    /** The same, with a function that adds credentials from elsewhere to each version of the file. */
+    /** Reads a file for the first time, with a function that adds credentials from elsewhere to each version of it. */
     public static CredentialsFile open(Path file, UnaryOperator<Credentials> complete) throws IOException {
         try {
             return new CredentialsFile(file, read(file), complete);
@@ -60,12 +60,12 @@ public final class CredentialsFile {
         }
     }
 
-    /** What holds now. */
+    /** The credentials that are in effect. */
     public Credentials current() {
         return current;
     }
 
-    /** Takes over the file's content if it has changed; one that cannot be used leaves everything as it is. */
+    /** Reloads the file if it has changed. If it is unusable, the previous credentials stay in effect. */
     public void reload() {
         try {
             byte[] fresh = read(file);

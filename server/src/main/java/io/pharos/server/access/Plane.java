@@ -1,11 +1,11 @@
 package io.pharos.server.access;
 
-/** Who a request is for; {@link Planes} says which is whose. */
+/** The class of callers that a request is meant for. {@link Planes} assigns each request to one. */
 public enum Plane {
-    /** What producers, consumers and whoever looks things up ask: changes nothing for those of others. */
+    /** Requests of producers, consumers and read-only tools. They change nothing for other clients. */
     CLIENT,
-    /** What brokers say among servers. */
+    /** Requests between servers. */
     BROKER,
-    /** Everything that changes state for others. */
+    /** Requests that change state for others. */
     OPERATOR
 }

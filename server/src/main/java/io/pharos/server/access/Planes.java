@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The plane of each request of one server, which is said here and nowhere else. Immutable. */
+/** The only place that assigns each request of a server to its plane. Immutable. */
 public final class Planes {
     private final Map<RequestSpec<?>, Plane> byRequest;
 
     /**
-     * Takes the requests of each plane.
+     * Creates the assignment from the requests of each plane.
      *
      * @throws IllegalArgumentException when a request is in two of them
      */
@@ -32,7 +32,7 @@ public final class Planes {
         return byRequest.keySet();
     }
 
-    /** The plane of a request; one that no plane has is an {@link IllegalArgumentException}. */
+    /** The plane of a request. Throws {@link IllegalArgumentException} if it has none. */
     public Plane of(RequestSpec<?> request) {
         Plane plane = byRequest.get(request);
         if (plane == null) {

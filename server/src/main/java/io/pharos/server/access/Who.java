@@ -5,10 +5,10 @@ import io.pharos.remoting.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who makes a request.
+ * The caller of a request.
  *
- * @param peer {@code ip:port}, shown bounded
- * @param credential name of the one that the request is signed with; null when it is not
+ * @param peer {@code ip:port}, truncated for display
+ * @param credential the name of the credential that signed the request; null if it is unsigned
  */
 public record Who(String peer, @Nullable String credential) {
 

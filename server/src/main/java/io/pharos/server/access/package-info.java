@@ -1,4 +1,4 @@
-/** Which requests belong to whom, what their senders must be, and the trail of what they change. */
+/** Access control: the plane of each request, the requirements for its sender, and the audit log. */
 @NullMarked
 package io.pharos.server.access;
 

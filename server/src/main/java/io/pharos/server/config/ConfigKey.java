@@ -8,7 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one key: what it is called, what it may be and what it does. Immutable; equality is identity.
+ * The declaration of one configuration key: its name, its valid values and its effect. Immutable; equality is identity.
  *
  * @param <T> Boolean, Long or String
  */
@@ -18,56 +18,57 @@ public final class ConfigKey<T> {
     private final T defaultValue;
     private final Values values;
     private final Use use;
-    private final String sentence;
+    private final String description;
 
-    private ConfigKey(String name, Class<T> type, T defaultValue, Values values, Use use, String sentence) {
+    private ConfigKey(String name, Class<T> type, T defaultValue, Values values, Use use, String description) {
         this.name = name;
         this.type = type;
         this.defaultValue = defaultValue;
         this.values = values;
         this.use = use;
-        this.sentence = sentence;
+        this.description = description;
     }
 
-    /** True or false. */
-    public static ConfigKey<Boolean> flag(String name, boolean defaultValue, Use use, String sentence) {
-        return new ConfigKey<>(name, Boolean.class, defaultValue, Values.of(Form.FREE), use, sentence);
+    /** Declares a boolean key. */
+    public static ConfigKey<Boolean> flag(String name, boolean defaultValue, Use use, String description) {
+        return new ConfigKey<>(name, Boolean.class, defaultValue, Values.of(Form.FREE), use, description);
     }
 
-    /** A whole number from {@code min} to {@code max}. */
-    public static ConfigKey<Long> number(String name, long defaultValue, long min, long max, Use use, String sentence) {
+    /** Declares an integer key with values from {@code min} to {@code max}. */
+    public static ConfigKey<Long> number(
+            String name, long defaultValue, long min, long max, Use use, String description) {
         return new ConfigKey<>(
-                name, Long.class, defaultValue, new Values(Form.FREE, min, max, List.of()), use, sentence);
+                name, Long.class, defaultValue, new Values(Form.FREE, min, max, List.of()), use, description);
     }
 
-    /** Any text; an empty one stands for none. */
-    public static ConfigKey<String> text(String name, String defaultValue, Use use, String sentence) {
-        return new ConfigKey<>(name, String.class, defaultValue, Values.of(Form.FREE), use, sentence);
+    /** Declares a string key. An empty value means none. */
+    public static ConfigKey<String> text(String name, String defaultValue, Use use, String description) {
+        return new ConfigKey<>(name, String.class, defaultValue, Values.of(Form.FREE), use, description);
     }
 
-    /** One of some words. */
+    /** Declares a key with a fixed set of values. */
     public static ConfigKey<String> choice(
-            String name, String defaultValue, List<String> choices, Use use, String sentence) {
+            String name, String defaultValue, List<String> choices, Use use, String description) {
         Values values = new Values(Form.FREE, 0, 0, List.copyOf(choices));
-        return new ConfigKey<>(name, String.class, defaultValue, values, use, sentence);
+        return new ConfigKey<>(name, String.class, defaultValue, values, use, description);
     }
 
-    /** The path of a file or folder; an empty one stands for none. */
-    public static ConfigKey<String> path(String name, String defaultValue, String sentence) {
-        return new ConfigKey<>(name, String.class, defaultValue, Values.of(Form.PATH), Use.PLACE, sentence);
+    /** Declares a key for a file or directory path. An empty value means none. */
+    public static ConfigKey<String> path(String name, String defaultValue, String description) {
+        return new ConfigKey<>(name, String.class, defaultValue, Values.of(Form.PATH), Use.PLACE, description);
     }
 
-    /** A text that is shown to nobody, by default none. */
-    public static ConfigKey<String> secret(String name, Use use, String sentence) {
-        return new ConfigKey<>(name, String.class, "", Values.of(Form.SECRET), use, sentence);
+    /** Declares a string key whose value is never shown. It is empty by default. */
+    public static ConfigKey<String> secret(String name, Use use, String description) {
+        return new ConfigKey<>(name, String.class, "", Values.of(Form.SECRET), use, description);
     }
 
-    /** As written in files. */
+    /** The name as written in files. */
     public String name() {
         return name;
     }
 
-    /** The value without any setting; an empty text stands for none. */
+    /** The default value. An empty string means none. */
     public T defaultValue() {
         return defaultValue;
     }
@@ -79,15 +80,15 @@ public final class ConfigKey<T> {
 
     /** What the key does, in one sentence. */
     public String sentence() {
-        return sentence;
+        return description;
     }
 
-    /** Whether its value is shown to nobody. */
+    /** Whether the value must never be shown. */
     public boolean isSecret() {
         return values.form() == Form.SECRET;
     }
 
-    /** What a value may be, for refusals and reference pages. */
+    /** Describes the valid values, for error messages and reference pages. */
     public String range() {
         if (type == Boolean.class) {
             return "true or false";
@@ -102,9 +103,9 @@ public final class ConfigKey<T> {
     }
 
     /**
-     * Reads a value.
+     * Parses a value.
      *
-     * @throws IllegalArgumentException when it is not in {@link #range()}; the message says so
+     * @throws IllegalArgumentException if it is not in {@link #range()}, which the message states
      */
     public T parse(String text) {
         String trimmed = text.trim();
@@ -183,7 +184,7 @@ public final class ConfigKey<T> {
         return name;
     }
 
-    /** What a value may be, beyond its type. */
+    /** The constraints on a value besides its type. */
     private record Values(Form form, long min, long max, List<String> choices) {
         static Values of(Form form) {
             return new Values(form, 0, 0, List.of());
@@ -202,11 +203,14 @@ public final class ConfigKey<T> {
         LIVE,
         /** At the next start. */
         START,
-        /** At the next start; an update over the network is refused as black-listed, because it names a place. */
+        /** At the next start. A run-time update is rejected as blacklisted, because the key names a location. */
         PLACE,
-        /** Never: the original has it, this server has no need of it, and accepts and shows it. */
+        /** Never. The key exists in Apache RocketMQ, so this server accepts and reports it. */
         NONE,
-        /** Never: as {@link #NONE}, but of the original's outgoing client, which it does not show either. */
+        /**
+         * Never. Like {@link #NONE}, but for a key of Apache RocketMQ's outbound client, which it does not report
+         * either.
+         */
         HIDDEN
     }
 }

@@ -25,14 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration in force, and the one door through which it changes while the server runs.
+ * The effective configuration, and the only way to change it while the server runs.
  *
  * <p>An update applies each entry whose key is {@link ConfigKey.Use#LIVE} and whose value is valid, and reports the
- * others. It is on disk before it is in force: changed keys alone are kept in {@code live.gen-<n>} in the data
- * folder and win over the operator's file at the next start; that file is never touched. Thread-safe; updates exclude
- * each other and block on the disk.
+ * others. It is persisted before it takes effect. Only changed keys are stored, in {@code live.gen-<n>} in the data
+ * directory, and they override the operator's file at the next start. That file is never modified. Thread-safe; updates
+ * are serialized and block on the disk.
  *
- * @param <L> what requests look at, worked out once for each change; immutable
+ * @param <L> the immutable view that requests read, computed once per change
  */
 public final class ConfigStore<L> {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigStore.class);
@@ -40,19 +40,19 @@ public final class ConfigStore<L> {
     private static final int GENERATIONS = 5;
 
     private final GenerationalFile file;
-    private final List<String> damage;
+    private final List<String> corruptFiles;
     private final Settings base;
     private final KeyCatalog catalog;
     private final Set<String> blackList;
     private final Function<Settings, L> view;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final Object updating = new Object();
 
     /** Changed keys and their values, as on disk. Guarded by {@link #updating}. */
     private final Map<ConfigKey<?>, Object> overlay;
 
-    /** Whether somebody could not do what follows from the configuration in force. Guarded by {@link #updating}. */
-    private boolean unfinished;
+    /** Whether a listener has failed to apply the effective configuration. Guarded by {@link #updating}. */
+    private boolean listenerFailed;
 
     /** Whether adopted settings are missing from the file. Guarded by {@link #updating}. */
     private boolean unsaved;
@@ -62,33 +62,35 @@ public final class ConfigStore<L> {
 
     private ConfigStore(
             GenerationalFile file,
-            List<String> damage,
+            List<String> corruptFiles,
             Settings base,
             Map<ConfigKey<?>, Object> overlay,
             Function<Settings, L> view,
-            LogLimiter noise) {
+            LogLimiter logLimiter) {
         this.file = file;
-        this.damage = List.copyOf(damage);
+        this.corruptFiles = List.copyOf(corruptFiles);
         this.base = base;
         this.catalog = base.catalog();
         this.blackList = base.names(ServerKeys.BLACK_LIST);
         this.view = view;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
         this.overlay = overlay;
         this.state = State.of(base.with(overlay), view, 0);
     }
 
     /**
-     * Puts the updates of earlier runs over the configuration of this start.
+     * Applies the updates of earlier runs on top of the startup configuration.
      *
-     * @param folder of the server's own files
-     * @param view works out what requests look at; an {@link IllegalArgumentException} of it refuses an update
-     * @param noise bounds the log lines of updates that are not applied
-     * @throws IOException when files are there that cannot be read at all; names file and reason
+     * @param directory holds the server's own files
+     * @param view computes the view that requests read. It rejects an update by throwing
+     *     {@link IllegalArgumentException}
+     * @param logLimiter limits the log lines about rejected updates
+     * @throws IOException if existing files cannot be read at all; it names the file and the reason
      */
     public static <L> ConfigStore<L> open(
-            Settings base, Path folder, Function<Settings, L> view, FileOps ops, LogLimiter noise) throws IOException {
-        GenerationalFile file = GenerationalFile.sealed(folder.resolve("live"), GENERATIONS, ops);
+            Settings base, Path directory, Function<Settings, L> view, FileOps ops, LogLimiter logLimiter)
+            throws IOException {
+        GenerationalFile file = GenerationalFile.sealed(directory.resolve("live"), GENERATIONS, ops);
         GenerationalFile.Loaded loaded = file.load();
         for (String problem : loaded.problems()) {
             LOG.error(
@@ -111,66 +113,68 @@ public final class ConfigStore<L> {
                         base.get(key));
             }
         });
-        return new ConfigStore<>(file, loaded.problems(), base, overlay, view, noise);
+        return new ConfigStore<>(file, loaded.problems(), base, overlay, view, logLimiter);
     }
 
-    /** The configuration in force. */
+    /** The effective configuration. */
     public Settings current() {
         return state.settings();
     }
 
-    /** What requests look at, in force now. */
+    /** The current view that requests read. */
     public L live() {
         return state.live();
     }
 
-    /** Changes since the start. */
+    /** The number of changes since startup. */
     public long updates() {
         return state.updates();
     }
 
     /**
-     * Is told what requests look at after each change, one after the other. The update is answered when all have returned;
-     * they must not update. When one throws, the others are told all the same, the update is answered with a failure though it is
-     * in force, and the next one, be it the same, is told to all again.
+     * Adds a listener that receives the view after each change. Listeners are called in turn and must not update the
+     * configuration. The update's response is sent when all have returned. If one throws, the others are still
+     * notified, and the response is an error although the update is in effect. The next update then notifies all
+     * listeners again, even if it changes nothing.
      */
     public void onChange(Consumer<L> listener) {
         listeners.add(listener);
     }
 
-    /** One sentence per damaged file that was met on loading. */
+    /** One sentence per corrupt file that was found during loading. */
     public List<String> damage() {
-        return damage;
+        return corruptFiles;
     }
 
     /**
      * Applies an update that came over the network.
      *
      * @param properties {@code key=value} lines
-     * @param who changes it, for the audit line
-     * @throws RequestFailed says which keys were refused and why; and which were applied
+     * @param caller the caller, for the audit log
+     * @throws RequestFailed naming the rejected keys with their reasons, and the applied keys
      */
-    public void update(String properties, Who who) {
-        update(properties, who, Map.of());
+    public void update(String properties, Who caller) {
+        update(properties, caller, Map.of());
     }
 
     /** Like {@link #update(String, Who)}, with names that stand for another key at run time. */
-    public void update(String properties, Who who, Map<String, ConfigKey<?>> aliases) {
-        update(properties, who, aliases, key -> false, lines -> {});
+    public void update(String properties, Who caller, Map<String, ConfigKey<?>> aliases) {
+        update(properties, caller, aliases, key -> false, lines -> {});
     }
 
     /**
      * Like {@link #update(String, Who, Map)}, for a server that shares keys with others.
      *
-     * @param share gets the valid entries of shared keys as lines, for {@link #adopt}. If it throws, no other key changes
+     * @param share gets the valid entries of shared keys as lines, for {@link #adopt}. If it throws, no other key
+     *     changes
      */
     public void update(
             String properties,
-            Who who,
+            Who caller,
             Map<String, ConfigKey<?>> aliases,
             Predicate<ConfigKey<?>> isShared,
             Consumer<String> share) {
-        String peer = who.peer();
+        String peer = caller.peer();
         Map<String, String> entries;
         try {
             entries = SettingsReader.properties(properties);
@@ -191,13 +195,13 @@ public final class ConfigStore<L> {
         if (!shared.isEmpty()) {
             // Outside the lock, because another thread may adopt the lines meanwhile.
             share.accept(lines(shared));
-            audit(shared, before, who);
+            audit(shared, before, caller);
         }
         synchronized (updating) {
             ConfigUpdate update = new ConfigUpdate(entries, state.settings(), view);
             Map<ConfigKey<?>, Object> own = new HashMap<>(update.accepted());
             own.keySet().removeIf(isShared);
-            apply(own, who);
+            apply(own, caller);
             String failure = update.failure();
             if (failure != null) {
                 throw refused(peer, ResponseCode.SYSTEM_ERROR, failure);
@@ -206,11 +210,11 @@ public final class ConfigStore<L> {
     }
 
     /**
-     * Puts lines in force that were decided elsewhere. Invalid entries are logged and skipped. A listener's failure is
+     * Applies settings that were decided elsewhere. Invalid entries are logged and skipped. A listener's failure is
      * logged, and reported by {@link #requireFollowed}.
      *
      * @param discarded keys whose earlier updates no longer apply
-     * @throws IOException if the settings are in force but not on disk; the next call writes them again
+     * @throws IOException if the settings are in effect but not on disk; the next call writes them again
      */
     public void adopt(String properties, Predicate<ConfigKey<?>> discarded) throws IOException {
         synchronized (updating) {
@@ -228,7 +232,7 @@ public final class ConfigStore<L> {
                 unsaved = true;
                 LOG.info("shared settings adopted values=[{}]", update.accepted());
                 try {
-                    tell(state.live());
+                    notifyListeners(state.live());
                 } catch (RequestFailed failure) {
                     LOG.error("shared settings only partly applied reason=[{}]", failure.remark());
                 }
@@ -247,8 +251,8 @@ public final class ConfigStore<L> {
      */
     public void requireFollowed() {
         synchronized (updating) {
-            if (unfinished) {
-                tell(state.live());
+            if (listenerFailed) {
+                notifyListeners(state.live());
             }
         }
     }
@@ -262,12 +266,12 @@ public final class ConfigStore<L> {
         }
     }
 
-    private static void audit(Map<ConfigKey<?>, Object> changes, Settings before, Who who) {
+    private static void audit(Map<ConfigKey<?>, Object> changes, Settings before, Who caller) {
         changes.forEach((key, value) -> Audit.changed(
-                "config updated", key.name(), who, String.valueOf(before.get(key)), String.valueOf(value)));
+                "config updated", key.name(), caller, String.valueOf(before.get(key)), String.valueOf(value)));
     }
 
-    private void apply(Map<ConfigKey<?>, Object> changes, Who who) {
+    private void apply(Map<ConfigKey<?>, Object> changes, Who caller) {
         Map<ConfigKey<?>, Object> changed = new HashMap<>(overlay);
         changed.putAll(changes);
         if (changed.equals(overlay)) {
@@ -276,14 +280,14 @@ public final class ConfigStore<L> {
         }
         State<L> before = state;
         State<L> after = State.of(before.settings().with(changes), view, before.updates() + 1);
-        store(changed, who.peer());
-        audit(changes, before.settings(), who);
+        store(changed, caller.peer());
+        audit(changes, before.settings(), caller);
         overlay.putAll(changes);
         state = after;
-        tell(after.live());
+        notifyListeners(after.live());
     }
 
-    private void tell(L live) {
+    private void notifyListeners(L live) {
         String reason = null;
         for (Consumer<L> listener : listeners) {
             try {
@@ -295,8 +299,8 @@ public final class ConfigStore<L> {
                 reason = "see the log of the " + catalog.server();
             }
         }
-        unfinished = reason != null;
-        if (unfinished) {
+        listenerFailed = reason != null;
+        if (listenerFailed) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     "config update stored and in force, but applying it partly failed; send it again: " + reason);
@@ -307,7 +311,7 @@ public final class ConfigStore<L> {
         try {
             file.write(encode(changed));
         } catch (IOException failure) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.error("config update not stored peer=[{}]", peer, failure);
             }
             throw new RequestFailed(
@@ -318,7 +322,7 @@ public final class ConfigStore<L> {
 
     private void refuseBlackListed(Map<String, String> entries, String peer) {
         List<String> named = entries.keySet().stream()
-                .filter(name -> blackList.contains(name) || isPlace(name))
+                .filter(name -> blackList.contains(name) || isLocationKey(name))
                 .toList();
         if (!named.isEmpty()) {
             throw refused(
@@ -328,13 +332,13 @@ public final class ConfigStore<L> {
         }
     }
 
-    private boolean isPlace(String name) {
+    private boolean isLocationKey(String name) {
         ConfigKey<?> key = catalog.find(name);
         return key != null && key.use() == ConfigKey.Use.PLACE;
     }
 
     private RequestFailed refused(String peer, int code, String remark) {
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn("config update refused peer=[{}] code=[{}] reason=[{}]", peer, code, remark);
         }
         return new RequestFailed(code, remark);
@@ -365,10 +369,10 @@ public final class ConfigStore<L> {
     }
 
     /**
-     * What is in force.
+     * The effective configuration.
      *
-     * @param live what requests look at of it
-     * @param updates since the start
+     * @param live the view that requests read
+     * @param updates the number of changes since startup
      */
     private record State<L>(Settings settings, L live, long updates) {
         static <L> State<L> of(Settings settings, Function<Settings, L> view, long updates) {

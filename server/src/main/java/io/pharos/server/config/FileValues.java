@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Repairs values from a configuration file. Apache RocketMQ starts despite a faulty value, so Pharos does too, with a warning. */
+/**
+ * Repairs values from a configuration file. Apache RocketMQ starts despite a faulty value, so Pharos does too, with a
+ * warning.
+ */
 final class FileValues {
     private static final Pattern COMMENT_AFTER_TEXT = Pattern.compile("(^|\\s)(#|//\\s)");
     private static final Pattern COMMENT_AFTER_TYPED_VALUE = Pattern.compile("#|//|;");
@@ -26,7 +29,9 @@ final class FileValues {
 
     private FileValues() {}
 
-    /** Returns the value to parse, which can still be invalid for a key that is never guessed; null to skip the entry. */
+    /**
+     * Returns the value to parse, which can still be invalid for a key that is never guessed; null to skip the entry.
+     */
     static @Nullable String repair(ConfigKey<?> key, String written, Consumer<String> warn) {
         if (key.isSecret()) {
             return written;

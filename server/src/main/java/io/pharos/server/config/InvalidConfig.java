@@ -2,7 +2,7 @@ package io.pharos.server.config;
 
 import java.util.List;
 
-/** A configuration that the server does not start with. The message is one line that lists every problem. */
+/** Thrown for a configuration that prevents startup. The message is one line that lists every problem. */
 public final class InvalidConfig extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -26,7 +26,7 @@ public final class KeyCatalog {
     /**
      * Collects the keys of a server: those of {@link ServerKeys} and its own.
      *
-     * @param server as refusals call it, such as {@code name server}
+     * @param server the server's name in error messages, such as {@code name server}
      * @param declaring the class whose public constants are the server's own keys
      * @param unused further keys, which have no effect
      * @throws IllegalArgumentException when two keys have one name
@@ -39,7 +39,7 @@ public final class KeyCatalog {
         return new KeyCatalog(server, byName);
     }
 
-    /** What refusals call the server. */
+    /** The server's name in error messages. */
     public String server() {
         return server;
     }
@@ -54,7 +54,7 @@ public final class KeyCatalog {
         return byName.values();
     }
 
-    /** Says that a name is unknown, and which one was probably meant. */
+    /** Describes an unknown key, and suggests the one that was probably meant. */
     String unknown(String name, String where) {
         return "unknown key [" + Quoted.bounded(name) + "]" + where
                 + NearestName.of(name, byName.keySet(), MAX_TYPOS)

@@ -70,9 +70,11 @@ final class SecuritySettings {
 
     static void checkTls(SettingsReader settings) {
         String clientAuth = settings.get(ServerKeys.TLS_CLIENT_AUTH);
-        boolean asks = !clientAuth.equals("none");
+        boolean requestsCertificate = !clientAuth.equals("none");
         boolean verifies = settings.get(ServerKeys.TLS_AUTH_CLIENT);
-        if (asks && verifies && settings.get(ServerKeys.TLS_TRUST).isEmpty()) {
+        if (requestsCertificate
+                && verifies
+                && settings.get(ServerKeys.TLS_TRUST).isEmpty()) {
             settings.problem("tls.server.authClient=true needs tls.server.trustCertPath, the authorities to trust");
         }
         if (!settings.get(ServerKeys.TLS_KEY).isEmpty()
@@ -81,10 +83,10 @@ final class SecuritySettings {
                     "tls.server.keyPath needs tls.server.certPath; without it, a self-signed certificate is used");
         }
         // Apache RocketMQ gives these combinations the same meaning.
-        if (asks && !verifies) {
+        if (requestsCertificate && !verifies) {
             settings.remark("tls.server.need.client.auth accepts any certificate; set tls.server.authClient=true");
         }
-        if (verifies && !asks) {
+        if (verifies && !requestsCertificate) {
             settings.remark("tls.server.authClient=true checks nobody; set tls.server.need.client.auth=require");
         }
         if (clientAuth.equals("require") && !settings.get(ServerKeys.TLS_MODE).equals("enforcing")) {

@@ -11,8 +11,8 @@ import io.pharos.server.config.ConfigKey.Use;
 import java.util.List;
 
 /**
- * The keys that all servers have, with one name and meaning. Source of names and defaults: the original's {@code
- * NettyServerConfig} and {@code TlsSystemConfig}; what comes after them is our own.
+ * The keys that all servers have, with one name and meaning. Source of names and defaults: Apache RocketMQ's
+ * {@code NettyServerConfig} and {@code TlsSystemConfig}; the keys after those are specific to Pharos.
  */
 public final class ServerKeys {
     private static final long THREADS = 1024;
@@ -147,7 +147,7 @@ public final class ServerKeys {
     public static final ConfigKey<String> TLS_PROTOCOLS =
             text("tls.protocols", "", Use.PLACE, "TLS versions, separated by commas.");
 
-    // Own
+    // Specific to Pharos
     public static final ConfigKey<Long> EVENT_LOOP_THREADS = number(
             "eventLoopThreads", 0, 0, THREADS, Use.START, "Event loops; 0 means half of the processors, one to four.");
     public static final ConfigKey<Long> MAX_CONNECTIONS =

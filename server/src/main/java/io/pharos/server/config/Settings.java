@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All settings of one server. Immutable: an update gives new ones. A server's own configuration extends them by names for
- * what they mean to it.
+ * All settings of one server. Immutable; an update creates a new instance. Subclasses add accessors for the server's
+ * own keys.
  */
 public class Settings {
     private final KeyCatalog catalog;
@@ -29,7 +29,7 @@ public class Settings {
         this.remarks = List.copyOf(remarks);
     }
 
-    /** The same settings. */
+    /** Copies the settings. */
     protected Settings(Settings settings) {
         this.catalog = settings.catalog;
         this.values = settings.values;
@@ -37,7 +37,7 @@ public class Settings {
         this.remarks = settings.remarks;
     }
 
-    /** The keys that these are settings of. */
+    /** The catalog of the keys. */
     public final KeyCatalog catalog() {
         return catalog;
     }
@@ -48,25 +48,26 @@ public class Settings {
         return value == null ? key.defaultValue() : key.cast(value);
     }
 
-    /** The value of a number that fits an int by its range. */
+    /** The value of a numeric key whose range fits into an int. */
     public final int whole(ConfigKey<Long> key) {
         return Math.toIntExact(get(key));
     }
 
-    /** Whether a value was given for a key, be it the default. */
+    /** Whether a key was set explicitly, even to its default. */
     public final boolean isSet(ConfigKey<?> key) {
         return values.containsKey(key);
     }
 
-    /** One sentence per key that is unknown or has no effect, for the log of the start. */
+    /** One sentence per key that is unknown or has no effect, for the startup log. */
     public final List<String> remarks() {
         return remarks;
     }
 
     /**
-     * The addresses that a key holds; null for all of them.
+     * The address list of a key; null for all addresses.
      *
-     * @throws IllegalArgumentException naming the entry that is none; not once a configuration has been read
+     * @throws IllegalArgumentException naming an invalid entry. This cannot happen after the configuration was
+     *     validated
      */
     public final @Nullable AddressList addresses(ConfigKey<String> key) {
         String text = get(key);
@@ -78,23 +79,23 @@ public class Settings {
         return items(key).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** What a key holds, separated by semicolons, without doubles, in the order of the setting. */
+    /** The semicolon-separated items of a key, in order and without duplicates. */
     public final List<String> list(ConfigKey<String> key) {
         return items(key).distinct().toList();
     }
 
-    /** The file or folder that a key names, absolute. */
+    /** The absolute path of the file or directory that a key names. */
     public final Path place(ConfigKey<String> key) {
         return Path.of(get(key)).toAbsolutePath().normalize();
     }
 
     /**
-     * All settings as {@code key=value} lines, sorted, each ended by LF: what the original answers when it is asked for
-     * its configuration. Keys without a value are left out, as there, and so are secrets.
+     * All settings as sorted {@code key=value} lines that end in LF, which is how Apache RocketMQ returns its
+     * configuration. Keys without a value are omitted, as they are there, and so are secrets.
      */
     public final String printed() {
         SortedMap<String, String> lines = new TreeMap<>(extras);
-        // Tools of the original's 4.x fail without it.
+        // Apache RocketMQ's 4.x tools fail without this key.
         lines.put(SettingsReader.USE_TLS, String.valueOf(get(ServerKeys.TLS_ENABLE)));
         for (ConfigKey<?> key : catalog.all()) {
             boolean shown = key.use() != ConfigKey.Use.HIDDEN || values.containsKey(key);

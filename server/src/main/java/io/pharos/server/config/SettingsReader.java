@@ -20,12 +20,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the settings of a server from several sources, the later one winning. Problems are collected and told together.
- * What is a server's own (places, checks, further sources) is done by the reader that builds upon this one. Not
- * thread-safe.
+ * Collects the settings of a server from several sources; a later source wins. Problems are collected and reported
+ * together. Server-specific paths, checks and sources are left to the reader that uses this one. Not thread-safe.
  */
 public final class SettingsReader {
-    /** System properties of the original's transport and the keys they give the default of. */
+    /** System properties of Apache RocketMQ's transport and the keys whose defaults they set. */
     private static final Map<String, String> SYSTEM_PROPERTIES = Map.of(
             "rocketmq.home.dir", "rocketmqHome",
             "com.rocketmq.remoting.socket.sndbuf.size", "serverSocketSndBufSize",
@@ -35,20 +34,20 @@ public final class SettingsReader {
             "com.rocketmq.remoting.write.buffer.low.water.mark", "writeBufferLowWaterMark",
             "com.rocketmq.remoting.frameMaxLength", "frameMaxLength");
 
-    /** The original's name of {@code tls.enable} in the properties file, which wins over the system property. */
+    /** Apache RocketMQ's name of {@code tls.enable} in the properties file, which wins over the system property. */
     static final String USE_TLS = "useTLS";
 
-    /** TLS settings that the TLS file cannot hold in the original either. */
+    /** TLS settings that the TLS file cannot hold in Apache RocketMQ either. */
     private static final Set<ConfigKey<?>> NOT_IN_TLS_FILE =
             Set.of(ServerKeys.TLS_MODE, ServerKeys.TLS_ENABLE, ServerKeys.TLS_FILE);
 
-    private static final long SHORTEST_LOSS_MILLIS = 2_000;
-    private static final long FEWEST_BYTES_PER_PEER = 65_536;
+    private static final long MIN_LOSS_MILLIS = 2_000;
+    private static final long MIN_BYTES_PER_PEER = 65_536;
 
-    /** From the listening port to that of the metrics, so that several servers on a host need no setting. */
-    private static final long METRICS_PORT_DISTANCE = 10_000;
+    /** The offset from the listening port to the metrics port, so that several servers on a host need no setting. */
+    private static final long METRICS_PORT_OFFSET = 10_000;
 
-    private static final long LAST_PORT = 65_535;
+    private static final long MAX_PORT = 65_535;
 
     private final KeyCatalog catalog;
     private final Map<ConfigKey<?>, Object> values = new HashMap<>();
@@ -57,12 +56,11 @@ public final class SettingsReader {
     private final List<String> remarks = new ArrayList<>();
     private String home = ".";
 
-    /** Has no settings yet. */
     public SettingsReader(KeyCatalog catalog) {
         this.catalog = catalog;
     }
 
-    /** Takes what the original takes from system properties, {@code user.home} and TLS settings among them. */
+    /** Reads the system properties that Apache RocketMQ reads, including {@code user.home} and the TLS settings. */
     public void systemProperties(Map<String, String> properties) {
         home = properties.getOrDefault("user.home", home);
         properties.forEach((name, value) -> {
@@ -79,7 +77,7 @@ public final class SettingsReader {
         });
     }
 
-    /** Takes what the original's scripts and all of its servers take from the environment. */
+    /** Reads the environment variables that Apache RocketMQ's scripts and all of its servers read. */
     public void environment(Map<String, String> variables) {
         if (!variables.getOrDefault("ROCKETMQ_SERIALIZE_TYPE", "JSON").equals("JSON")) {
             remark(
@@ -92,11 +90,11 @@ public final class SettingsReader {
     }
 
     /**
-     * Takes the original's properties file.
+     * Reads Apache RocketMQ's properties file.
      *
-     * @param itself key that holds where the file is
+     * @param pathKey the key that records the file's path
      */
-    public void file(Path file, ConfigKey<String> itself) {
+    public void file(Path file, ConfigKey<String> pathKey) {
         Map<String, String> entries;
         try {
             entries = entriesOf(file);
@@ -110,7 +108,7 @@ public final class SettingsReader {
                     + "); give the path of a readable properties file");
             return;
         }
-        set(itself, file.toAbsolutePath().toString(), "flag");
+        set(pathKey, file.toAbsolutePath().toString(), "flag");
         entries.forEach((name, value) -> fileEntry(name, value, "file " + file.getFileName()));
     }
 
@@ -139,15 +137,15 @@ public final class SettingsReader {
         }
     }
 
-    /** Takes settings by key name that win over all others. */
+    /** Reads command line settings by key name. They override all other sources. */
     public void flags(Map<String, String> settings) {
         settings.forEach((name, value) -> entry(name, value, "command line"));
     }
 
     /**
-     * Takes one setting.
+     * Sets one key.
      *
-     * @param source where it was found, for the refusal of a value that the key cannot have
+     * @param source where the value was found, for the error message if it is invalid
      */
     public void set(ConfigKey<?> key, String value, String source) {
         try {
@@ -157,7 +155,7 @@ public final class SettingsReader {
         }
     }
 
-    /** Gives a key a value if no source did. */
+    /** Sets a key if no source has set it. */
     public <T> void setDefault(ConfigKey<T> key, T value) {
         values.putIfAbsent(key, value);
     }
@@ -167,32 +165,32 @@ public final class SettingsReader {
         return values.containsKey(key);
     }
 
-    /** What a key has so far. */
+    /** The current value of a key. */
     public <T> T get(ConfigKey<T> key) {
         Object value = values.get(key);
         return value == null ? key.defaultValue() : key.cast(value);
     }
 
-    /** The folder of the user who runs the server. */
+    /** The home directory of the user that runs the server. */
     public Path home() {
         return Path.of(home);
     }
 
-    /** Notes what keeps the server from starting, in one sentence. */
+    /** Records a problem that prevents startup, in one sentence. */
     public void problem(String problem) {
         problems.add(problem);
     }
 
-    /** Notes what an operator should know, in one sentence. */
+    /** Records a warning for the operator, in one sentence. */
     public void remark(String remark) {
         remarks.add(remark);
     }
 
     /**
-     * The settings.
+     * Validates and returns the settings.
      *
-     * @param checks gives what is wrong with them for this server, a sentence each
-     * @throws InvalidConfig lists everything that is wrong
+     * @param checks returns the server-specific problems, one sentence each
+     * @throws InvalidConfig listing all problems
      */
     public Settings build(Function<Settings, List<String>> checks) throws InvalidConfig {
         tlsFile();
@@ -214,13 +212,13 @@ public final class SettingsReader {
             problem("writeBufferLowWaterMark is above writeBufferHighWaterMark");
         }
         long bytesPerPeer = settings.get(ServerKeys.MAX_BYTES_PER_PEER);
-        if (bytesPerPeer > 0 && bytesPerPeer < FEWEST_BYTES_PER_PEER) {
-            problem("maxBytesPerSecondPerPeer=" + bytesPerPeer + " must be at least " + FEWEST_BYTES_PER_PEER
+        if (bytesPerPeer > 0 && bytesPerPeer < MIN_BYTES_PER_PEER) {
+            problem("maxBytesPerSecondPerPeer=" + bytesPerPeer + " must be at least " + MIN_BYTES_PER_PEER
                     + ", which is less than one read may bring, or 0 for no limit");
         }
         long loss = settings.get(ServerKeys.LOSS_MILLIS);
-        if (loss > 0 && loss < SHORTEST_LOSS_MILLIS) {
-            problem("lostHostMillis=" + loss + " must be at least " + SHORTEST_LOSS_MILLIS
+        if (loss > 0 && loss < MIN_LOSS_MILLIS) {
+            problem("lostHostMillis=" + loss + " must be at least " + MIN_LOSS_MILLIS
                     + ", or 0 to leave it to the operating system");
         }
     }
@@ -311,13 +309,13 @@ public final class SettingsReader {
         }
         set(key, value, source);
         boolean isUnused = key.use() == ConfigKey.Use.NONE || key.use() == ConfigKey.Use.HIDDEN;
-        // The original writes all of its keys into the file when one is changed at run time.
+        // Apache RocketMQ writes all of its keys into the file when one is changed at run time.
         if (isUnused && !get(key).equals(key.defaultValue())) {
             remark("key " + name + " in " + source + " has no effect: " + key.sentence());
         }
     }
 
-    /** As in the original, the TLS file wins over system properties but for what it cannot hold. */
+    /** As in Apache RocketMQ, the TLS file overrides system properties, except for the keys that it cannot hold. */
     private void tlsFile() {
         Path file = Path.of(get(ServerKeys.TLS_FILE));
         if (!Files.isRegularFile(file)) {
@@ -346,7 +344,7 @@ public final class SettingsReader {
         }
     }
 
-    /** Whether another source decides on what a key of the TLS file asks for. */
+    /** Whether another source already decides what this key of the TLS file would set. */
     private boolean isDecided(ConfigKey<?> key) {
         return isSet(key) || get(ServerKeys.TLS_MODE).equals("enforcing");
     }
@@ -355,7 +353,7 @@ public final class SettingsReader {
         if (listenPort == 0) {
             return 0;
         }
-        long above = listenPort + METRICS_PORT_DISTANCE;
-        return above <= LAST_PORT ? above : listenPort - METRICS_PORT_DISTANCE;
+        long above = listenPort + METRICS_PORT_OFFSET;
+        return above <= MAX_PORT ? above : listenPort - METRICS_PORT_OFFSET;
     }
 }

@@ -7,7 +7,7 @@ import static io.pharos.server.config.ConfigKey.text;
 import io.pharos.server.config.ConfigKey.Use;
 import java.util.List;
 
-/** Keys of the original's transport that an operator's file may hold and this server has no use for. */
+/** Keys of Apache RocketMQ's transport that an operator's file may hold but that have no effect here. */
 public final class UnusedKeys {
     private static final String SERVER = "Configures Apache RocketMQ's transport; it has no effect here.";
     private static final String CLIENT = "Configures Apache RocketMQ's outbound client; it has no effect here.";
@@ -15,9 +15,10 @@ public final class UnusedKeys {
     private UnusedKeys() {}
 
     /**
-     * Those of the transport.
+     * Returns the transport keys.
      *
-     * @param use of those of the outgoing client: whether the original's server of this kind shows them
+     * @param use for the keys of the outbound client; it depends on whether Apache RocketMQ's server of this kind
+     *     reports them
      */
     public static List<ConfigKey<?>> ofTransport(Use use) {
         return List.of(

@@ -1,5 +1,5 @@
 /**
- * The configuration of a server: every key declared once, read from the original's file, environment and system
+ * The configuration of a server: every key declared once, read from Apache RocketMQ's file, environment and system
  * properties, immutable, and changed at run time only through an allow-list. Nothing here reads the environment itself.
  */
 @NullMarked

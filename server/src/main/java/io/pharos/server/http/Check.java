@@ -1,24 +1,24 @@
 package io.pharos.server.http;
 
-/** A question about the process that is asked by probes. Thread-safe; answers within a few seconds. */
+/** A health or readiness check for probes. Thread-safe; it returns within a few seconds. */
 @FunctionalInterface
 public interface Check {
-    /** How it stands now. */
+    /** Runs the check. */
     Verdict look();
 
     /**
-     * The answer.
+     * The result of a check.
      *
-     * @param good whether all is well
-     * @param sentence a word when it is, else the reason in a sentence; without a line end
+     * @param good whether the check passed
+     * @param sentence one word if it passed, otherwise the reason in a sentence; without a line end
      */
     record Verdict(boolean good, String sentence) {
-        /** All is well. */
+        /** A passed check. */
         public static Verdict good(String word) {
             return new Verdict(true, word);
         }
 
-        /** Something is not. */
+        /** A failed check. */
         public static Verdict bad(String reason) {
             return new Verdict(false, reason);
         }

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /metrics}, {@code /healthz} and {@code /readyz} on a port of their own. Thread-safe.
+ * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} on a separate port. Thread-safe.
  *
- * <p>It has two worker threads and a short queue, apart from those that serve brokers and clients: a flood of scrapes
- * slows down scrapes. A peer that sends its request or takes its answer slowly is cut off. Metrics are collected on
- * another thread, see {@link MetricsCollector}: no request touches a file on a thread that may be interrupted.
+ * <p>It has its own two worker threads and a short queue, so a flood of scrapes slows down only scrapes. A peer that
+ * sends its request or reads its response slowly is disconnected. Metrics are collected on another thread (see
+ * {@link MetricsCollector}), so that no request accesses a file on a thread that may be interrupted.
  */
 public final class HttpEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
@@ -39,18 +39,18 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Listens and answers.
+     * Starts the endpoint.
      *
-     * @param scheduler cuts off slow peers; must outlive the endpoint
-     * @throws BindFailed when the address can't be listened on
+     * @param scheduler times out slow peers; must outlive the endpoint
+     * @throws BindFailed if the address cannot be bound
      */
     public static HttpEndpoint start(
             Setup setup, PrometheusRegistry metrics, Check health, Check readiness, Scheduler scheduler, Clock clock)
             throws IOException {
         HttpServer server = bind(setup);
         WorkerPool pool = new WorkerPool("http", THREADS, QUEUE);
-        server.setExecutor(new ImpatientExecutor(pool, scheduler, setup.patience()));
-        // A fifth of the patience is left for the answer.
+        server.setExecutor(new TimeoutExecutor(pool, scheduler, setup.patience()));
+        // A fifth of the timeout is left for the response.
         Duration collecting = setup.patience().multipliedBy(4).dividedBy(5);
         MetricsCollector collector = new MetricsCollector(metrics, collecting, THREADS);
         server.createContext("/", new Pages(collector, health, readiness, clock));
@@ -60,12 +60,12 @@ public final class HttpEndpoint implements AutoCloseable {
         return endpoint;
     }
 
-    /** The port that is listened on, also when the configured one is 0. */
+    /** The bound port, which is the assigned one if the configured port is 0. */
     public int port() {
         return server.getAddress().getPort();
     }
 
-    /** Where it is, without a path: {@code http://host:port}. */
+    /** The base URL, without a path: {@code http://host:port}. */
     public String url() {
         return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port();
     }
@@ -91,12 +91,12 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Where to listen, and for how long to wait for peers.
+     * The address and timeout of the endpoint.
      *
      * @param address to listen on
      * @param port to listen on; 0 for any free one
-     * @param keys that set the two, for refusals
-     * @param patience with a peer, from the first byte of its request until it has its answer
+     * @param keys the configuration keys of the address and port, for error messages
+     * @param patience the request timeout, from the first byte of a request until the peer has the response
      */
     public record Setup(String address, int port, BindFailed.Setting keys, Duration patience) {}
 }

@@ -11,48 +11,49 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Collects metrics on a thread of its own, which nobody interrupts. Some are read from files that others use too: an
- * interrupt would close those for all, and whoever interrupts would wait for the disk (source: {@link
- * java.nio.channels.FileChannel}). Thread-safe.
+ * Collects metrics on a dedicated thread that is never interrupted. Some metrics read files that other threads use too.
+ * An interrupt would close those files for all threads, and the interrupting thread would wait for the disk (source:
+ * {@link java.nio.channels.FileChannel}). Thread-safe.
  */
 final class MetricsCollector implements AutoCloseable {
     private final PrometheusRegistry metrics;
-    private final Duration patience;
+    private final Duration timeout;
     private final WorkerPool thread;
 
     /**
-     * Collects nothing yet.
+     * Creates a collector.
      *
-     * @param patience for which {@link #collect} waits
-     * @param askers that may call it at once; 1 or more
+     * @param timeout how long {@link #collect} waits
+     * @param maxCallers the number of concurrent callers; 1 or more
      */
-    MetricsCollector(PrometheusRegistry metrics, Duration patience, int askers) {
+    MetricsCollector(PrometheusRegistry metrics, Duration timeout, int maxCallers) {
         this.metrics = metrics;
-        this.patience = patience;
-        // It fills up only with those who have given up, so that the next ones need not wait for what is stuck.
-        this.thread = new WorkerPool("metrics", 1, askers);
+        this.timeout = timeout;
+        // The queue fills up only with abandoned scrapes. Later ones then fail at once instead of waiting for a stuck
+        // one.
+        this.thread = new WorkerPool("metrics", 1, maxCallers);
     }
 
     /**
-     * All metrics as they are now.
+     * Collects the current value of all metrics.
      *
-     * @throws TimeoutException when that takes too long, or is known to
-     * @throws ExecutionException when one of them can't be worked out
+     * @throws TimeoutException if that takes too long, or an earlier collection is stuck
+     * @throws ExecutionException if a metric cannot be computed
      */
     MetricSnapshots collect() throws TimeoutException, ExecutionException, InterruptedException {
         FutureTask<MetricSnapshots> collection = new FutureTask<>(metrics::scrape);
         try {
             thread.execute(collection);
-            return collection.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return collection.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stuck) {
             throw new TimeoutException("too many scrapes are waiting");
         } finally {
-            // Without an interrupt: it is dropped when it has not begun, and else goes on.
+            // No interrupt: the task is dropped if it has not started, and otherwise runs to its end.
             collection.cancel(false);
         }
     }
 
-    /** Waits up to ten seconds for what it is at. */
+    /** Waits up to ten seconds for the running collection. */
     @Override
     public void close() {
         thread.close();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the three paths. Thread-safe. */
+/** Serves the three paths. Thread-safe. */
 final class Pages implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Pages.class);
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -34,14 +34,14 @@ final class Pages implements HttpHandler {
     private final MetricsCollector metrics;
     private final Check health;
     private final Check readiness;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
     private final ExpositionFormats formats = ExpositionFormats.init();
 
     Pages(MetricsCollector metrics, Check health, Check readiness, Clock clock) {
         this.metrics = metrics;
         this.health = health;
         this.readiness = readiness;
-        this.noise = new LogLimiter(clock, "metrics that are not collected", Duration.ofMinutes(1), 1);
+        this.logLimiter = new LogLimiter(clock, "metrics that are not collected", Duration.ofMinutes(1), 1);
     }
 
     @Override
@@ -79,7 +79,7 @@ final class Pages implements HttpHandler {
         try {
             return rendered(metrics.collect(), request);
         } catch (TimeoutException slow) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.warn("metrics collection timed out; check whether the disk hangs");
             }
             return Page.text(UNAVAILABLE, "metrics take too long to collect, as when the disk hangs; retry later");
@@ -87,7 +87,7 @@ final class Pages implements HttpHandler {
             Thread.currentThread().interrupt();
             return Page.text(UNAVAILABLE, "interrupted while collecting metrics");
         } catch (ExecutionException | IOException | RuntimeException failure) {
-            if (noise.allows()) {
+            if (logLimiter.allows()) {
                 LOG.error("metrics not collected", failure);
             }
             return Page.text(INTERNAL_ERROR, "metrics could not be collected; the log of the server has the cause");

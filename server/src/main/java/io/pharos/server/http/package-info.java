@@ -1,4 +1,4 @@
-/** What a server shows over HTTP: metrics and health. Knows neither requests nor what they are about. */
+/** The HTTP endpoint for metrics and health. It is independent of the server's requests and domain. */
 @NullMarked
 package io.pharos.server.http;
 

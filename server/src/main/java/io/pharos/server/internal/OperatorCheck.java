@@ -83,7 +83,7 @@ public final class OperatorCheck {
     }
 
     private CompletableFuture<Void> authorize(Peers brokers, Target target, Exchange exchange) {
-        AuthorizeChange question = new AuthorizeChange(
+        AuthorizeChange authorization = new AuthorizeChange(
                 target.deletedTopic(),
                 new RelayRequest(0, exchange.connection().peer(), List.of(), exchange.command()));
         Collection<List<BrokerData>> clusters = clustersOf(target);
@@ -91,7 +91,7 @@ public final class OperatorCheck {
             throw undecided("no broker is registered");
         }
         return CompletableFuture.allOf(clusters.stream()
-                .map(cluster -> askAny(brokers, cluster, question))
+                .map(cluster -> authorizeAtAnyBroker(brokers, cluster, authorization))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -108,7 +108,8 @@ public final class OperatorCheck {
     }
 
     /** One broker's consent suffices, because the others may be down or new. */
-    private static CompletableFuture<Void> askAny(Peers brokers, List<BrokerData> cluster, AuthorizeChange question) {
+    private static CompletableFuture<Void> authorizeAtAnyBroker(
+            Peers brokers, List<BrokerData> cluster, AuthorizeChange authorization) {
         CompletableFuture<Void> allowed = new CompletableFuture<>();
         AtomicReference<RequestFailed> refusal =
                 new AtomicReference<>(undecided("no broker responded with a decision"));
@@ -116,7 +117,7 @@ public final class OperatorCheck {
                 .flatMap(group -> group.addresses().entrySet().stream())
                 .sorted(Map.Entry.comparingByKey())
                 .limit(MAX_BROKERS_PER_CLUSTER)
-                .map(replica -> brokers.call(replica.getValue(), question, TIMEOUT)
+                .map(replica -> brokers.call(replica.getValue(), authorization, TIMEOUT)
                         .thenAccept(response -> {
                             if (response.code() == ResponseCode.SUCCESS) {
                                 allowed.complete(null);

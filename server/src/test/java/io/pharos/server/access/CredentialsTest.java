@@ -23,10 +23,10 @@ class CredentialsTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aFileSaysWhoMaySignWhatAndWhoseBrokersAre() {
+    void parsesPlanesAndBrokerOwners() {
         Credentials two = Credentials.parse(TWO.getBytes(UTF_8));
         assertThat(Objects.requireNonNull(two.find("ops")).planes())
                 .containsExactlyInAnyOrder(Plane.OPERATOR, Plane.CLIENT);
@@ -52,7 +52,7 @@ class CredentialsTest {
             accessKey=a secretKey=hush                                         # it is not JSON of the form
             {"credentials": [{"accessKey": "a", "secretKey": "hush             # it is not JSON of the form
             """)
-    void whatIsWrongIsSaidAndNoSecretIsShown(String text, String problem) {
+    void errorsDescribeTheProblemWithoutSecrets(String text, String problem) {
         assertThatThrownBy(() -> Credentials.parse(text.getBytes(UTF_8)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem)
@@ -73,15 +73,15 @@ class CredentialsTest {
     }
 
     @Test
-    void aLinkIsJudgedByWhatItLeadsTo() throws IOException {
+    void symlinkIsCheckedByItsTarget() throws IOException {
         Path file = file(TWO, "rw-r--r--");
-        Path link = Files.createSymbolicLink(folder.resolve("link"), file);
+        Path link = Files.createSymbolicLink(directory.resolve("link"), file);
         assertThatThrownBy(() -> CredentialsFile.open(link)).hasMessageContaining("chmod 600");
     }
 
     @Test
-    void aFileThatIsNotThereOrSaysNothingEndsTheStart() throws IOException {
-        assertThatThrownBy(() -> CredentialsFile.open(folder.resolve("none")))
+    void missingOrEmptyFileFailsStartup() throws IOException {
+        assertThatThrownBy(() -> CredentialsFile.open(directory.resolve("none")))
                 .isInstanceOf(IOException.class)
                 .hasMessageEndingWith("none is not there");
         Path empty = file("", "rw-------");
@@ -91,7 +91,7 @@ class CredentialsTest {
     }
 
     @Test
-    void aChangedFileIsTakenOverAndABadOneChangesNothing() throws IOException {
+    void reloadAppliesValidChangesAndIgnoresInvalidOnes() throws IOException {
         Path file = file(TWO, "rw-------");
         CredentialsFile credentials = CredentialsFile.open(file);
         Credentials first = credentials.current();
@@ -136,7 +136,7 @@ class CredentialsTest {
     }
 
     private Path file(String text, String granted) throws IOException {
-        Path file = folder.resolve("credentials.json");
+        Path file = directory.resolve("credentials.json");
         Files.writeString(file, text);
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(granted));
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PlanesTest {
     @Test
-    void aRequestIsOfOnePlaneOnly() {
+    void requestBelongsToOnlyOnePlane() {
         Planes planes =
                 new Planes(Map.of(Plane.CLIENT, Set.of(GetRouteInfo.SPEC), Plane.BROKER, Set.of(BrokerHeartbeat.SPEC)));
 

@@ -21,7 +21,7 @@ class ConfigStoreTest {
     private static final Who OPERATOR = new Who("10.0.0.9:1234", null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private record Bounds(long least, long most) {
         static Bounds of(Settings settings) {
@@ -34,29 +34,29 @@ class ConfigStoreTest {
     }
 
     @Test
-    void whoListensHearsOfEachChangeOnce() throws Exception {
+    void listenerIsNotifiedOncePerChange() throws Exception {
         ConfigStore<Bounds> store = open();
-        List<Bounds> heard = new ArrayList<>();
-        store.onChange(heard::add);
+        List<Bounds> received = new ArrayList<>();
+        store.onChange(received::add);
         store.update("least=2\nmost=3", OPERATOR);
         store.update("least=2", OPERATOR);
         store.update("most=4", OPERATOR);
 
-        assertThat(heard).containsExactly(new Bounds(2, 3), new Bounds(2, 4));
+        assertThat(received).containsExactly(new Bounds(2, 3), new Bounds(2, 4));
         assertThat(store.updates()).isEqualTo(2);
         assertThat(open().live()).isEqualTo(new Bounds(2, 4));
     }
 
     @Test
-    void whoCouldNotFollowAnUpdateHearsOfItAgainWhenItIsSentAgain() throws Exception {
+    void failedListenerIsNotifiedAgainWhenTheUpdateIsRepeated() throws Exception {
         ConfigStore<Bounds> store = open();
-        List<Bounds> heard = new ArrayList<>();
+        List<Bounds> received = new ArrayList<>();
         AtomicBoolean isFull = new AtomicBoolean(true);
         store.onChange(bounds -> {
             if (isFull.get()) {
                 throw new RequestFailed(1, "no room");
             }
-            heard.add(bounds);
+            received.add(bounds);
         });
         List<Bounds> other = new ArrayList<>();
         store.onChange(other::add);
@@ -68,12 +68,12 @@ class ConfigStoreTest {
         isFull.set(false);
         store.update("least=2", OPERATOR);
         store.update("least=2", OPERATOR);
-        assertThat(heard).containsExactly(new Bounds(2, 10));
+        assertThat(received).containsExactly(new Bounds(2, 10));
         assertThat(store.updates()).isEqualTo(1);
     }
 
     @Test
-    void valuesThatMeanNothingTogetherAreRefusedBeforeAnythingIsStored() throws Exception {
+    void inconsistentValuesAreRejectedBeforeTheyAreStored() throws Exception {
         ConfigStore<Bounds> store = open();
 
         assertThatThrownBy(() -> store.update("least=11", OPERATOR))
@@ -84,9 +84,9 @@ class ConfigStoreTest {
     }
 
     @Test
-    void theServerIsNamedWhoseLogHasTheReason() throws Exception {
+    void storeFailureNamesTheServerWhoseLogHasTheCause() throws Exception {
         ConfigStore<Bounds> store = open();
-        Files.writeString(folder.resolve("own"), "in the way");
+        Files.writeString(directory.resolve("own"), "in the way");
 
         assertThatThrownBy(() -> store.update("least=2", OPERATOR))
                 .hasMessageContaining("it could not be stored, see the log of the test server");
@@ -94,8 +94,8 @@ class ConfigStoreTest {
     }
 
     private ConfigStore<Bounds> open() throws Exception {
-        LogLimiter noise = new LogLimiter(new ManualClock(), "updates", Duration.ofSeconds(10), 2);
+        LogLimiter logLimiter = new LogLimiter(new ManualClock(), "updates", Duration.ofSeconds(10), 2);
         Settings settings = new SettingsReader(TestKeys.ALL).build(read -> List.of());
-        return ConfigStore.open(settings, folder.resolve("own"), Bounds::of, FileOps.system(), noise);
+        return ConfigStore.open(settings, directory.resolve("own"), Bounds::of, FileOps.system(), logLimiter);
     }
 }

@@ -14,8 +14,8 @@ class SettingsReaderTest {
     private final SettingsReader reader = new SettingsReader(TestKeys.ALL);
 
     @Test
-    void theLaterSourceWinsAndDefaultsComeLast(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("server.conf"), "least=2\nmost=20\nold=y\n");
+    void theLaterSourceWinsAndDefaultsComeLast(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("server.conf"), "least=2\nmost=20\nold=y\n");
         reader.file(file, TestKeys.FILE);
         reader.flags(Map.of("least", "3"));
         reader.setDefault(TestKeys.MOST, 30L);
@@ -30,7 +30,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void whetherItSendsWithTlsIsShownByTheOriginalsNameToo() throws Exception {
+    void tlsEnableIsAlsoPrintedAsUseTls() throws Exception {
         assertThat(reader.build(read -> List.of()).printed()).contains("tls.enable=false\n", "useTLS=false\n");
 
         reader.flags(Map.of("useTLS", "true"));
@@ -38,7 +38,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void allProblemsAreToldTogetherTheServersOwnAmongThem() {
+    void allProblemsAreReportedTogether() {
         reader.flags(Map.of("least", "x", "most", "101", "peerAccessKey", "k"));
 
         assertThatThrownBy(() -> reader.build(read -> List.of("most is odd")))
@@ -52,7 +52,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void aNameThatIsDeclaredTwiceIsNamed() {
+    void duplicateKeyDeclarationIsNamed() {
         assertThatThrownBy(() -> KeyCatalog.of("test server", TestKeys.class, List.of(TestKeys.MOST)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("declared twice: most");

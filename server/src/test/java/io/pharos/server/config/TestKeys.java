@@ -2,7 +2,7 @@ package io.pharos.server.config;
 
 import java.util.List;
 
-/** The keys of a server that there is in tests only. */
+/** The keys of a server that exists only in tests. */
 public final class TestKeys {
     public static final ConfigKey<String> FILE = ConfigKey.path("file", "", "The file given by -c.");
     public static final ConfigKey<Long> LEAST = ConfigKey.number("least", 1, 0, 100, ConfigKey.Use.LIVE, "At least.");

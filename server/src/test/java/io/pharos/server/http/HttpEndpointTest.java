@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The endpoint over real HTTP, apart from what a name server shows by it. */
+/** Tests the endpoint over real HTTP, independently of a name server's metrics. */
 @Timeout(180)
 class HttpEndpointTest {
     private static final BindFailed.Setting KEYS = new BindFailed.Setting("metricsAddress", "metricsPort", ", or none");
@@ -59,7 +59,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void metricsAreShownInTheFormThatIsAskedFor() throws Exception {
+    void metricsAreServedInTheRequestedFormat() throws Exception {
         Counter counter = Counter.builder().name("apples_total").help("Apples.").register(registry);
         counter.inc(3);
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
@@ -87,7 +87,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void whatIsNotReadySaysWhy() throws Exception {
+    void failedReadinessReportsTheReason() throws Exception {
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
         assertThat(get(endpoint, "/readyz").statusCode()).isEqualTo(200);
         assertThat(get(endpoint, "/readyz").body()).isEqualTo("ready\n");
@@ -102,46 +102,46 @@ class HttpEndpointTest {
     @ParameterizedTest
     @ValueSource(strings = {"/", "/metrics/", "/metrics2", "/metrics/../healthz", "/%2e%2e/etc/passwd"})
     void anyOtherPathIsNotFound(String path) throws Exception {
-        HttpResponse<String> answer = get(start(Duration.ofSeconds(5)), path);
+        HttpResponse<String> response = get(start(Duration.ofSeconds(5)), path);
 
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).isEqualTo("not found; there are /metrics, /healthz and /readyz\n");
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).isEqualTo("not found; there are /metrics, /healthz and /readyz\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "PUT", "DELETE", "OPTIONS", "TRACE", "get"})
-    void onlyGetAndHeadAreAnswered(String method) throws Exception {
+    void onlyGetAndHeadAreAllowed(String method) throws Exception {
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
         for (String path : List.of("/metrics", "/healthz", "/readyz")) {
-            HttpResponse<String> answer = client.send(
+            HttpResponse<String> response = client.send(
                     request(endpoint, path)
                             .method(method, BodyPublishers.ofString("x"))
                             .build(),
                     BodyHandlers.ofString());
 
-            assertThat(answer.statusCode()).isEqualTo(405);
-            assertThat(answer.headers().firstValue("Allow")).hasValue("GET, HEAD");
-            assertThat(answer.body()).isEqualTo("method not allowed; send GET or HEAD\n");
+            assertThat(response.statusCode()).isEqualTo(405);
+            assertThat(response.headers().firstValue("Allow")).hasValue("GET, HEAD");
+            assertThat(response.body()).isEqualTo("method not allowed; send GET or HEAD\n");
         }
     }
 
     @Test
-    void headIsAnsweredWithoutABody() throws Exception {
+    void headResponseHasNoBody() throws Exception {
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
         for (String path : List.of("/metrics", "/healthz", "/readyz")) {
-            HttpResponse<String> answer = client.send(
+            HttpResponse<String> response = client.send(
                     request(endpoint, path)
                             .method("HEAD", BodyPublishers.noBody())
                             .build(),
                     BodyHandlers.ofString());
 
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.body()).isEmpty();
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).isEmpty();
         }
     }
 
     @Test
-    void aMetricThatCannotBeCollectedIsNoStackTraceForTheAsker() throws Exception {
+    void failingMetricExposesNoStackTrace() throws Exception {
         GaugeWithCallback.builder()
                 .name("broken")
                 .callback(callback -> {
@@ -149,14 +149,14 @@ class HttpEndpointTest {
                 })
                 .register(registry);
 
-        HttpResponse<String> answer = get(start(Duration.ofSeconds(5)), "/metrics");
+        HttpResponse<String> response = get(start(Duration.ofSeconds(5)), "/metrics");
 
-        assertThat(answer.statusCode()).isEqualTo(500);
-        assertThat(answer.body()).contains("the log").doesNotContain("secret", "Exception");
+        assertThat(response.statusCode()).isEqualTo(500);
+        assertThat(response.body()).contains("the log").doesNotContain("secret", "Exception");
     }
 
     @Test
-    void aMetricWhoseFileHangsHoldsNobodyUpAndKeepsItsFile() throws Exception {
+    void hangingMetricBlocksNoOtherRequestAndKeepsItsFileOpen() throws Exception {
         HangingFile file = new HangingFile();
         GaugeWithCallback.builder()
                 .name("hanging")
@@ -165,16 +165,16 @@ class HttpEndpointTest {
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
         try {
             for (int scrape = 0; scrape < 3 * WORKERS; scrape++) {
-                HttpResponse<String> answer = get(endpoint, "/metrics");
+                HttpResponse<String> response = get(endpoint, "/metrics");
 
-                assertThat(answer.statusCode()).isEqualTo(503);
-                assertThat(answer.body()).contains("too long");
+                assertThat(response.statusCode()).isEqualTo(503);
+                assertThat(response.body()).contains("too long");
             }
             assertThat(timer.submit(() -> "on time").get(10, SECONDS)).isEqualTo("on time");
             assertThat(get(endpoint, "/healthz").body()).isEqualTo("ok\n");
             assertThat(file.isOpen()).isTrue();
         } finally {
-            file.goOn();
+            file.unblock();
         }
         Awaitility.await()
                 .untilAsserted(
@@ -182,7 +182,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aPeerThatSendsItsRequestSlowlyIsCutOff() throws Exception {
+    void peerThatSendsItsRequestSlowlyIsDisconnected() throws Exception {
         HttpEndpoint endpoint = start(Duration.ofMillis(300));
         List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < 3 * WORKERS; i++) {
@@ -193,14 +193,14 @@ class HttpEndpointTest {
 
         assertThat(get(endpoint, "/healthz").body()).isEqualTo("ok\n");
         for (Socket socket : slow) {
-            assertThat(isEnded(socket)).isTrue();
+            assertThat(isClosedByPeer(socket)).isTrue();
             socket.close();
         }
         assertThat(get(endpoint, "/readyz").body()).isEqualTo("ready\n");
     }
 
     @Test
-    void aPeerThatDoesNotTakeItsAnswerIsCutOff() throws Exception {
+    void peerThatDoesNotReadItsResponseIsDisconnected() throws Exception {
         Info.builder().name("big_info").labelNames("text").register(registry).setLabelValues("x".repeat(16 << 20));
         HttpEndpoint endpoint = start(Duration.ofSeconds(2));
         for (int i = 0; i < WORKERS; i++) {
@@ -225,7 +225,7 @@ class HttpEndpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nowhere.invalid", "192.0.2.1"})
-    void anAddressOfAnotherMachineOrOfNoneIsNamed(String host) {
+    void nonLocalOrUnknownAddressIsNamed(String host) {
         assertThatThrownBy(() -> start(new HttpEndpoint.Setup(host, 0, KEYS, Duration.ofSeconds(5))))
                 .isInstanceOf(BindFailed.class)
                 .hasMessageStartingWith("cannot listen on " + host + ":0: address not available (")
@@ -240,7 +240,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void afterItsEndNothingOfItIsLeft() throws Exception {
+    void closeReleasesThePortAndThreads() throws Exception {
         HttpEndpoint endpoint = start(Duration.ofSeconds(5));
         assertThat(get(endpoint, "/healthz").statusCode()).isEqualTo(200);
         int port = endpoint.port();
@@ -255,8 +255,8 @@ class HttpEndpointTest {
                         .noneMatch(name -> name.startsWith("http-") || name.startsWith("HTTP-Dispatcher")));
     }
 
-    private HttpEndpoint start(Duration patience) throws IOException {
-        return start(new HttpEndpoint.Setup("127.0.0.1", 0, KEYS, patience));
+    private HttpEndpoint start(Duration timeout) throws IOException {
+        return start(new HttpEndpoint.Setup("127.0.0.1", 0, KEYS, timeout));
     }
 
     private HttpEndpoint start(HttpEndpoint.Setup setup) throws IOException {
@@ -283,7 +283,7 @@ class HttpEndpointTest {
     }
 
     /** Whether the other side closes, in an orderly way or not. */
-    private static boolean isEnded(Socket socket) {
+    private static boolean isClosedByPeer(Socket socket) {
         try {
             InputStream in = socket.getInputStream();
             return in.read() == -1;
@@ -294,13 +294,13 @@ class HttpEndpointTest {
         }
     }
 
-    /** A file on a disk that does not answer, with what the JDK does to one whose reader is interrupted. */
+    /** A file on a hanging disk. As in the JDK, interrupting its reader closes it. */
     private static final class HangingFile extends AbstractInterruptibleChannel {
-        private final CompletableFuture<Integer> answer = new CompletableFuture<>();
+        private final CompletableFuture<Integer> response = new CompletableFuture<>();
 
         int read() {
             begin();
-            int read = answer.join();
+            int read = response.join();
             try {
                 end(true);
             } catch (AsynchronousCloseException closed) {
@@ -309,13 +309,13 @@ class HttpEndpointTest {
             return read;
         }
 
-        void goOn() {
-            answer.complete(1);
+        void unblock() {
+            response.complete(1);
         }
 
         @Override
         protected void implCloseChannel() {
-            int unused = answer.join();
+            int unused = response.join();
         }
     }
 }
