@@ -1,7 +1,7 @@
 package io.pharos.base;
 
 /**
- * The source of time, passed to whatever depends on it so that tests can move time by hand.
+ * The source of time, injected so that tests can control it.
  *
  * <p>Thread-safe. Durations are measured with {@link #monotonicNanos()}; {@link #wallMillis()} is only for values that
  * leave the process (wire, files, logs).

@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One named daemon thread that runs tasks one after the other: the owner of a piece of single-threaded state.
+ * A named daemon thread that runs tasks one at a time, and so owns a piece of single-threaded state.
  *
- * <p>Thread-safe. Tasks run in the order of their submission; delayed tasks join when their time has come. A task that
- * throws is logged and does not stop the loop. After {@link #close()} submissions are refused with
- * {@link RejectedExecutionException}; tasks accepted before still run, delayed ones are dropped.
+ * <p>Thread-safe. Tasks run in submission order, and delayed tasks are queued when they are due. A task that throws is
+ * logged and does not stop the loop. After {@link #close()}, submissions are rejected with
+ * {@link RejectedExecutionException}. Tasks that were accepted before still run, but delayed ones are dropped.
  */
 public final class EventLoop implements Executor, Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
     private final ScheduledThreadPoolExecutor executor;
@@ -54,9 +54,9 @@ public final class EventLoop implements Executor, Scheduler, AutoCloseable {
     }
 
     /**
-     * Runs a task on the loop and gives its result.
+     * Runs a task on the loop and returns its result.
      *
-     * @return completes with the result, or exceptionally with what the task threw; refused tasks complete with
+     * @return completes with the result, or exceptionally with what the task threw. A rejected task completes with
      *     {@link RejectedExecutionException}
      */
     public <T> CompletableFuture<T> submit(Supplier<T> task) {
@@ -88,13 +88,13 @@ public final class EventLoop implements Executor, Scheduler, AutoCloseable {
         return () -> future.cancel(false);
     }
 
-    /** Number of tasks that wait, delayed ones included. */
+    /** The number of queued tasks, including delayed ones. */
     public int backlog() {
         return executor.getQueue().size();
     }
 
     /**
-     * Runs what was accepted, then stops the thread. Waits up to ten seconds for it, so not to be called from the loop
+     * Runs the accepted tasks, then stops the thread. It waits up to ten seconds, so do not call it from the loop
      * itself.
      */
     @Override
@@ -102,8 +102,8 @@ public final class EventLoop implements Executor, Scheduler, AutoCloseable {
         executor.shutdown();
         boolean interrupted = false;
         try {
-            if (!executor.awaitTermination(CLOSE_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.warn("event loop did not stop name=[{}] waitedSeconds=[{}]", name, CLOSE_PATIENCE.toSeconds());
+            if (!executor.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                LOG.warn("event loop did not stop name=[{}] waitedSeconds=[{}]", name, CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException stop) {
             interrupted = true;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The few operations on files that durable state needs, as a seam where tests lose power or fill the disk.
+ * The file operations that durable state needs. Tests replace them to simulate a power loss or a full disk.
  *
  * <p>Thread-safe. Every failure is an {@link IOException}.
  */
@@ -25,7 +25,7 @@ public interface FileOps {
     /** The whole content; {@link java.nio.file.NoSuchFileException} when there is no such file. */
     byte[] read(Path file) throws IOException;
 
-    /** Writes a file, replacing what it held, and returns when the bytes are on the device. Not atomic. */
+    /** Replaces the content of a file, and returns after an fsync. Not atomic. */
     void writeAndSync(Path file, byte[] content) throws IOException;
 
     /** Opens a file that may be too large for {@link #read}. */
@@ -52,23 +52,23 @@ public interface FileOps {
     }
 
     /**
-     * Adds to the end of a file, which is created when there is none. What was added outlives this process, not a loss of
-     * power; after a failure a part of it may be there.
+     * Appends to a file, and creates it if necessary. The appended bytes survive a process crash, but not a power loss.
+     * After a failure, some of them may have been written.
      */
     void append(Path file, byte[] content) throws IOException;
 
-    /** Gives a file another name in the same folder, replacing its holder, in one step. */
+    /** Atomically renames a file within its directory, replacing any file with the new name. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Makes renames and deletions within a folder survive a loss of power. */
-    void syncFolder(Path folder) throws IOException;
+    /** Fsyncs a directory, so that renames and deletions in it survive a power loss. */
+    void syncFolder(Path directory) throws IOException;
 
-    /** The files in a folder, in no order; none when there is no such folder. */
-    List<Path> list(Path folder) throws IOException;
+    /** The files in a directory, in no particular order; empty if the directory does not exist. */
+    List<Path> list(Path directory) throws IOException;
 
     /** Deletes a file; does nothing when there is none. */
     void delete(Path file) throws IOException;
 
-    /** Creates a folder and those above it; does nothing when it exists. */
-    void createFolders(Path folder) throws IOException;
+    /** Creates a directory and its parents. Does nothing if it exists. */
+    void createFolders(Path directory) throws IOException;
 }

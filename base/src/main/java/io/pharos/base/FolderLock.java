@@ -10,47 +10,48 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder that has one user: nobody else in this process, and no other process. Ends with the process at the latest.
+ * An exclusive lock on a directory, both within this process and across processes. It is released at the latest when
+ * the process ends.
  *
- * <p>Other processes are kept out by a lock file: {@code lock} in the folder, as of the original. The system takes that lock
- * away as soon as this process closes any channel to the file, so whoever is refused here must not have opened it. Therefore
- * the folder itself is locked first, which only says who in this process was the first.
+ * <p>A lock file excludes other processes: {@code lock} in the directory, as in Apache RocketMQ. The operating system
+ * releases that lock as soon as this process closes any channel to the file, so a rejected caller in this process must
+ * never open it. Therefore the directory itself is locked first, which only decides between callers in this process.
  */
 public final class FolderLock implements AutoCloseable {
-    // Held on to, because Java forgets locks that nobody refers to.
-    private final FileLock ofFolder;
-    private final FileLock ofFile;
+    // Keep the references, because Java forgets locks that are unreachable.
+    private final FileLock directoryLock;
+    private final FileLock fileLock;
 
-    private FolderLock(FileLock ofFolder, FileLock ofFile) {
-        this.ofFolder = ofFolder;
-        this.ofFile = ofFile;
+    private FolderLock(FileLock directoryLock, FileLock fileLock) {
+        this.directoryLock = directoryLock;
+        this.fileLock = fileLock;
     }
 
     /**
-     * Takes a folder, which must exist.
+     * Locks a directory, which must exist.
      *
-     * @return null when somebody has it
+     * @return null if it is already locked
      */
-    public static @Nullable FolderLock take(Path folder) throws IOException {
-        return take(folder, folder.resolve("lock"));
+    public static @Nullable FolderLock take(Path directory) throws IOException {
+        return take(directory, directory.resolve("lock"));
     }
 
-    /** The same with a lock file elsewhere, for a folder that no other file may be in. */
-    public static @Nullable FolderLock take(Path folder, Path lockFile) throws IOException {
-        // Shared, as the system allows no other for a folder; within a process that makes no difference.
-        FileLock ofFolder = lock(folder, true, StandardOpenOption.READ);
-        if (ofFolder == null) {
+    /** Locks a directory with a lock file elsewhere, for a directory that must contain no other file. */
+    public static @Nullable FolderLock take(Path directory, Path lockFile) throws IOException {
+        // A directory allows only a shared lock. Within one process, that is exclusive anyway.
+        FileLock directoryLock = lock(directory, true, StandardOpenOption.READ);
+        if (directoryLock == null) {
             return null;
         }
-        FileLock ofFile = null;
+        FileLock fileLock = null;
         try {
-            ofFile = lock(lockFile, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            fileLock = lock(lockFile, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } finally {
-            if (ofFile == null) {
-                ofFolder.acquiredBy().close();
+            if (fileLock == null) {
+                directoryLock.acquiredBy().close();
             }
         }
-        return ofFile == null ? null : new FolderLock(ofFolder, ofFile);
+        return fileLock == null ? null : new FolderLock(directoryLock, fileLock);
     }
 
     private static @Nullable FileLock lock(Path path, boolean shared, OpenOption... options) throws IOException {
@@ -59,7 +60,7 @@ public final class FolderLock implements AutoCloseable {
         try {
             lock = channel.tryLock(0, 1, shared);
         } catch (OverlappingFileLockException sameProcess) {
-            // Answered as for another process.
+            // Return null, as for a lock that another process holds.
         } finally {
             if (lock == null) {
                 channel.close();
@@ -68,13 +69,13 @@ public final class FolderLock implements AutoCloseable {
         return lock;
     }
 
-    /** Lets others have it. */
+    /** Releases the lock. */
     @Override
     public void close() throws IOException {
         try {
-            ofFile.acquiredBy().close();
+            fileLock.acquiredBy().close();
         } finally {
-            ofFolder.acquiredBy().close();
+            directoryLock.acquiredBy().close();
         }
     }
 }

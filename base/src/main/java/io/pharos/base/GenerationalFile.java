@@ -23,31 +23,31 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small file that is replaced as a whole and survives loss of power, a full disk and damage.
+ * A small file that is replaced as a whole and survives power loss, a full disk and corruption.
  *
- * <p>Each {@link #write} makes a new generation beside the named file, {@code <name>.gen-<number>}:
+ * <p>Each {@link #write} creates a new generation beside the named file, {@code <name>.gen-<number>}:
  *
  * <pre>
  * pharos-generation 1 crc32c=1a2b3c4d length=123 LF   (hexadecimal, decimal)
  * content, length bytes
  * </pre>
  *
- * <p>It is written under a temporary name, synced, renamed, and the folder is synced. The newest generations are kept,
- * older ones deleted. A <em>plain</em> file also has the bare content under its own name, replaced in the same way, for
- * other programs to read and replace: on load that content wins whenever it is valid, and a generation is used only
- * when it is not. So what is loaded is what the last successful write gave, or what another program put there since; a
- * write that was under way when power was lost may have happened or not.
+ * <p>It is written under a temporary name, synced, renamed, and the directory is synced. The newest generations are
+ * kept, and older ones are deleted. A <em>plain</em> file also has the bare content under its own name, replaced in the
+ * same way, for other programs to read and replace. On load, that content wins whenever it is valid, and a generation
+ * is used only when it is not. So a load returns the last successful write, or what another program has put there
+ * since. A write that was in progress during a power loss may or may not be visible.
  *
- * <p>{@link #load} and {@link #write} exclude each other; they block on the disk.
+ * <p>{@link #load} and {@link #write} are mutually exclusive and block on the disk.
  */
 public final class GenerationalFile {
     private static final Pattern HEADER =
             Pattern.compile("pharos-generation 1 crc32c=([0-9a-f]{8}) length=([0-9]{1,10})");
     private static final int MAX_HEADER_BYTES = 80;
-    private static final String DAMAGED = ".damaged-";
+    private static final String CORRUPT_SUFFIX = ".damaged-";
 
     private final Path file;
-    private final Path folder;
+    private final Path directory;
     private final String name;
     private final int kept;
     private final @Nullable Predicate<byte[]> plainValidity;
@@ -56,7 +56,7 @@ public final class GenerationalFile {
     private final Pattern leftover;
     private final Object lock = new Object();
 
-    /** Number of the newest generation, damaged ones included; negative until the folder was looked at. */
+    /** The number of the newest generation, including corrupt ones. Negative until the directory has been scanned. */
     private long newest = -1;
 
     private GenerationalFile(Path file, int kept, @Nullable Predicate<byte[]> plainValidity, FileOps ops) {
@@ -69,7 +69,7 @@ public final class GenerationalFile {
         if (parent == null || fileName == null) {
             throw new IllegalArgumentException("no file name in " + file);
         }
-        this.folder = parent;
+        this.directory = parent;
         this.name = fileName.toString();
         this.kept = kept;
         this.plainValidity = plainValidity;
@@ -79,10 +79,10 @@ public final class GenerationalFile {
     }
 
     /**
-     * A file of this program's own format, of which only generations exist.
+     * A file in Pharos's own format, which exists only as generations.
      *
-     * @param file names the generations; nothing is touched before the first call
-     * @param kept generations, the newest included; 2 or more
+     * @param file the base name of the generations; nothing is accessed before the first call
+     * @param kept the number of generations to keep, including the newest; 2 or more
      */
     public static GenerationalFile sealed(Path file, int kept, FileOps ops) {
         return new GenerationalFile(file, kept, null, ops);
@@ -92,7 +92,7 @@ public final class GenerationalFile {
      * A file whose bare content other programs may read and replace.
      *
      * @param file holds the bare content
-     * @param kept generations, the newest included; 2 or more
+     * @param kept the number of generations to keep, including the newest; 2 or more
      * @param validity whether bytes found in the file are usable
      */
     public static GenerationalFile plain(Path file, int kept, Predicate<byte[]> validity, FileOps ops) {
@@ -105,8 +105,8 @@ public final class GenerationalFile {
     }
 
     /**
-     * Replaces the content. When this returns, the content is on the device. When it throws, the old content holds,
-     * unless the very last step failed, the sync of a folder that already shows the new one.
+     * Replaces the content. When this returns, the content is durable. If it throws, the old content remains, unless
+     * the last step failed: the fsync of a directory that already shows the new content.
      *
      * @throws IOException names the file and the reason
      */
@@ -124,7 +124,7 @@ public final class GenerationalFile {
     public void writeStreamed(FileOps.Content content) throws IOException {
         requireSealed();
         writeGeneration(generation -> {
-            Path temporary = folder.resolve(generation.getFileName() + ".tmp");
+            Path temporary = directory.resolve(generation.getFileName() + ".tmp");
             CountingChecksum sum = new CountingChecksum();
             ops.streamAndSync(
                     temporary,
@@ -134,7 +134,7 @@ public final class GenerationalFile {
                     },
                     sum::header);
             ops.rename(temporary, generation);
-            ops.syncFolder(folder);
+            ops.syncFolder(directory);
         });
     }
 
@@ -147,7 +147,7 @@ public final class GenerationalFile {
     private void writeGeneration(GenerationWriter writer) throws IOException {
         synchronized (lock) {
             try {
-                ops.createFolders(folder);
+                ops.createFolders(directory);
                 if (newest < 0) {
                     newest = generations().stream()
                             .mapToLong(Generation::number)
@@ -156,7 +156,7 @@ public final class GenerationalFile {
                 }
                 dropOldGenerations();
                 newest++;
-                writer.write(folder.resolve(name + ".gen-" + newest));
+                writer.write(directory.resolve(name + ".gen-" + newest));
             } catch (IOException failure) {
                 throw new IOException("cannot write " + file + ": " + reason(failure), failure);
             }
@@ -164,18 +164,18 @@ public final class GenerationalFile {
     }
 
     /**
-     * Reads the newest good content. Damaged files are renamed to {@code <name>.damaged-<n>} so that a person can look
-     * at them and no later start trips over them.
+     * Reads the newest valid content. Corrupt files are renamed to {@code <name>.damaged-<n>}, so that an operator can
+     * inspect them and later starts ignore them.
      *
-     * @throws IOException when the folder or a file cannot be read or renamed at all; names the file and the reason
+     * @throws IOException if the directory or a file cannot be read or renamed at all; it names the file and the reason
      */
     public Loaded load() throws IOException {
         return find(true);
     }
 
     /**
-     * As {@link #load}, but leaves {@link Loaded#content} empty. Pass {@link Loaded#source} to {@link #openContent}. Only
-     * for a sealed file.
+     * As {@link #load}, but leaves {@link Loaded#content} empty. Pass {@link Loaded#source} to {@link #openContent}.
+     * Only for a sealed file.
      */
     public Loaded verify() throws IOException {
         requireSealed();
@@ -201,10 +201,10 @@ public final class GenerationalFile {
                 Optional<Loaded> plain = plainValidity == null ? Optional.empty() : loadPlain(plainValidity, problems);
                 Optional<Loaded> generation = withContent ? loadGeneration(problems) : verifyGeneration(problems);
                 if (!problems.isEmpty()) {
-                    ops.syncFolder(folder);
+                    ops.syncFolder(directory);
                 }
                 Loaded found = plain.or(() -> generation).orElse(Loaded.NOTHING);
-                return new Loaded(found.content, found.source, problems, found.source == null && isAnySetAside());
+                return new Loaded(found.content, found.source, problems, found.source == null && hasQuarantinedFiles());
             } catch (IOException failure) {
                 throw new IOException(
                         "cannot read " + file + ": " + reason(failure) + "; make it readable or move it away", failure);
@@ -222,7 +222,7 @@ public final class GenerationalFile {
         if (validity.test(content)) {
             return Optional.of(new Loaded(content, file, List.of(), false));
         }
-        setAside(file, "its content is not valid, length=" + content.length, problems);
+        quarantine(file, "its content is not valid, length=" + content.length, problems);
         return Optional.empty();
     }
 
@@ -234,7 +234,7 @@ public final class GenerationalFile {
             if (content != null) {
                 return Optional.of(new Loaded(content, generation.path, List.of(), false));
             }
-            setAside(generation.path, "its checksum does not match, length=" + sealed.length, problems);
+            quarantine(generation.path, "its checksum does not match, length=" + sealed.length, problems);
         }
         return Optional.empty();
     }
@@ -253,7 +253,7 @@ public final class GenerationalFile {
                     && Long.parseLong(header.group(1), 16) == sum.getValue()) {
                 return Optional.of(new Loaded(null, generation.path, List.of(), false));
             }
-            setAside(generation.path, "its checksum does not match, length=" + sum.length, problems);
+            quarantine(generation.path, "its checksum does not match, length=" + sum.length, problems);
         }
         return Optional.empty();
     }
@@ -270,7 +270,7 @@ public final class GenerationalFile {
         return "";
     }
 
-    /** As the operations do, but a failure names the file, which that of a folder in its place does not. */
+    /** Reads a file, and adds its path to a failure that lacks it, such as the one for a directory in its place. */
     private byte[] read(Path path) throws IOException {
         try {
             return ops.read(path);
@@ -286,8 +286,8 @@ public final class GenerationalFile {
             replace(generation, seal(content));
             replace(file, content);
         } catch (IOException failure) {
-            // The caller hears that nothing changed, so the generation must not come back after damage to the file, nor
-            // when there is no file yet.
+            // The caller is told that nothing changed. So this generation must not be loaded later, when the plain file
+            // is corrupt or does not exist yet.
             try {
                 ops.delete(generation);
             } catch (IOException second) {
@@ -298,15 +298,15 @@ public final class GenerationalFile {
     }
 
     private void replace(Path target, byte[] content) throws IOException {
-        Path temporary = folder.resolve(target.getFileName() + ".tmp");
+        Path temporary = directory.resolve(target.getFileName() + ".tmp");
         ops.writeAndSync(temporary, content);
         ops.rename(temporary, target);
-        ops.syncFolder(folder);
+        ops.syncFolder(directory);
     }
 
-    /** Makes room before a write, so that a failure here leaves everything as it was. */
+    /** Frees space before a write, so that a failure here leaves the content unchanged. */
     private void dropOldGenerations() throws IOException {
-        for (Path path : ops.list(folder)) {
+        for (Path path : ops.list(directory)) {
             if (leftover.matcher(String.valueOf(path.getFileName())).matches()) {
                 ops.delete(path);
             }
@@ -320,7 +320,7 @@ public final class GenerationalFile {
     /** Newest first. */
     private List<Generation> generations() throws IOException {
         List<Generation> found = new ArrayList<>();
-        for (Path path : ops.list(folder)) {
+        for (Path path : ops.list(directory)) {
             Matcher matcher = generationName.matcher(String.valueOf(path.getFileName()));
             if (matcher.matches()) {
                 found.add(new Generation(Long.parseLong(matcher.group(1)), path));
@@ -330,21 +330,21 @@ public final class GenerationalFile {
         return found;
     }
 
-    private void setAside(Path damaged, String why, List<String> problems) throws IOException {
-        List<Path> taken = ops.list(folder);
+    private void quarantine(Path corrupt, String why, List<String> problems) throws IOException {
+        List<Path> taken = ops.list(directory);
         int number = 1;
-        Path aside = folder.resolve(name + DAMAGED + number);
-        while (taken.contains(aside)) {
+        Path target = directory.resolve(name + CORRUPT_SUFFIX + number);
+        while (taken.contains(target)) {
             number++;
-            aside = folder.resolve(name + DAMAGED + number);
+            target = directory.resolve(name + CORRUPT_SUFFIX + number);
         }
-        ops.rename(damaged, aside);
-        problems.add(damaged + " is damaged (" + why + "), set aside as " + aside);
+        ops.rename(corrupt, target);
+        problems.add(corrupt + " is corrupt (" + why + "), set aside as " + target);
     }
 
-    private boolean isAnySetAside() throws IOException {
-        return ops.list(folder).stream()
-                .anyMatch(path -> String.valueOf(path.getFileName()).startsWith(name + DAMAGED));
+    private boolean hasQuarantinedFiles() throws IOException {
+        return ops.list(directory).stream()
+                .anyMatch(path -> String.valueOf(path.getFileName()).startsWith(name + CORRUPT_SUFFIX));
     }
 
     private static byte[] seal(byte[] content) {
@@ -426,7 +426,7 @@ public final class GenerationalFile {
         }
     }
 
-    /** What {@link #load} found. Immutable, but for the array, which the receiver owns. */
+    /** What {@link #load} found. Immutable, except for the array, which the receiver owns. */
     public static final class Loaded {
         private static final Loaded NOTHING = new Loaded(null, null, List.of(), false);
 
@@ -442,7 +442,7 @@ public final class GenerationalFile {
             this.lost = lost;
         }
 
-        /** The newest good content; empty when there is none. */
+        /** The newest valid content; empty when there is none. */
         public Optional<byte[]> content() {
             return Optional.ofNullable(content);
         }
@@ -452,14 +452,14 @@ public final class GenerationalFile {
             return Optional.ofNullable(source);
         }
 
-        /** One sentence per damaged file that was met, for the log; empty when all is well. */
+        /** One sentence per corrupt file that was found, for the log; empty if there was none. */
         public List<String> problems() {
             return problems;
         }
 
         /**
-         * Whether there was content once and no copy of it is good; true at each load until a good one is there or nobody keeps
-         * the damaged ones any more.
+         * Whether content existed once and no valid copy remains. It stays true on each load until there is a valid
+         * copy, or the corrupt files have been removed.
          */
         public boolean isLost() {
             return lost;

@@ -3,7 +3,7 @@ package io.pharos.base;
 import java.time.Duration;
 
 /**
- * Runs tasks later. The system's version is {@link EventLoop}; tests use a hand-driven one.
+ * Runs tasks later. {@link EventLoop} is the production implementation; tests use a manual one.
  *
  * <p>Thread-safe. A task that throws is reported by the scheduler and, if periodic, runs again at its next time.
  */
@@ -19,7 +19,7 @@ public interface Scheduler {
     Cancellation schedule(Duration delay, Runnable task);
 
     /**
-     * Runs a task again and again, with {@code period} between the end of one run and the start of the next.
+     * Runs a task repeatedly, with {@code period} between the end of one run and the start of the next.
      *
      * @param period positive; also the delay before the first run
      * @param task what to run, on the scheduler's own thread
@@ -31,7 +31,7 @@ public interface Scheduler {
     @FunctionalInterface
     interface Cancellation {
 
-        /** Drops the task; does nothing when it has run or was dropped already. Never blocks. */
+        /** Cancels the task. Does nothing if it has run or was already cancelled. Never blocks. */
         void cancel();
     }
 }

@@ -69,18 +69,18 @@ enum SystemFileOps implements FileOps {
     }
 
     @Override
-    public void syncFolder(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+    public void syncFolder(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     @Override
-    public List<Path> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    public List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         }
     }
@@ -91,7 +91,7 @@ enum SystemFileOps implements FileOps {
     }
 
     @Override
-    public void createFolders(Path folder) throws IOException {
-        Files.createDirectories(folder);
+    public void createFolders(Path directory) throws IOException {
+        Files.createDirectories(directory);
     }
 }

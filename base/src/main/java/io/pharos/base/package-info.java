@@ -1,6 +1,6 @@
 /**
- * What every part of Pharos stands on: time, a single-threaded event loop, atomic files and addresses.
- * Nothing here knows the protocol or a socket. This is the only package that reads the machine's clock.
+ * The foundation of Pharos: time, a single-threaded event loop, atomic files and addresses. Nothing here depends on the
+ * protocol or on sockets. This is the only package that reads the system clock.
  */
 @NullMarked
 package io.pharos.base;

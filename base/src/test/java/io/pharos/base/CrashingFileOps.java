@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * One folder in memory that loses power at a chosen operation. A write under way is torn at a random byte; renames and
- * deletions since the last sync of the folder each survive or not, in order, up to a random one.
+ * An in-memory directory that loses power at a chosen operation. A write in progress is torn at a random byte. Of the
+ * renames and deletions since the last directory sync, a random prefix survives.
  */
 final class CrashingFileOps implements FileOps {
     private final Random random;
@@ -26,19 +26,19 @@ final class CrashingFileOps implements FileOps {
         this.random = new Random(seed);
     }
 
-    /** Power is lost in the operation after so many good ones. */
+    /** Loses power after the given number of successful operations. */
     void losePowerAfter(int operations) {
         operationsLeft = operations;
         failOnly = false;
     }
 
-    /** The operation after so many good ones fails without effect, the ones after it succeed. */
+    /** Fails one operation, without effect, after the given number of successful ones. Later operations succeed. */
     void failOnceAfter(int operations) {
         operationsLeft = operations;
         failOnly = true;
     }
 
-    /** Power is back: what was not durable is settled by chance. */
+    /** Restores power. A random prefix of the unsynced changes survives. */
     void restart() {
         int survivors = random.nextInt(sinceSync.size() + 1);
         visible = new HashMap<>(survivors == 0 ? durable : sinceSync.get(survivors - 1));
@@ -47,8 +47,8 @@ final class CrashingFileOps implements FileOps {
         operationsLeft = Integer.MAX_VALUE;
     }
 
-    /** Replaces a file behind everybody's back. */
-    void damage(Path file, byte[] content) {
+    /** Replaces a file directly, as corruption or another program would. */
+    void overwrite(Path file, byte[] content) {
         visible.put(file, content);
         durable.put(file, content);
     }
@@ -74,7 +74,7 @@ final class CrashingFileOps implements FileOps {
         }
         step();
         visible.put(file, content.clone());
-        // The bytes are safe, the name of a new file is not: as POSIX has it.
+        // As in POSIX, the bytes are now durable, but the name of a new file is not.
         sinceSync.add(new HashMap<>(visible));
     }
 
@@ -95,14 +95,14 @@ final class CrashingFileOps implements FileOps {
     }
 
     @Override
-    public void syncFolder(Path folder) throws IOException {
+    public void syncFolder(Path directory) throws IOException {
         step();
         durable = new HashMap<>(visible);
         sinceSync.clear();
     }
 
     @Override
-    public List<Path> list(Path folder) {
+    public List<Path> list(Path directory) {
         return List.copyOf(visible.keySet());
     }
 
@@ -114,7 +114,7 @@ final class CrashingFileOps implements FileOps {
     }
 
     @Override
-    public void createFolders(Path folder) throws IOException {
+    public void createFolders(Path directory) throws IOException {
         step();
     }
 

@@ -10,44 +10,44 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FolderLockTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whoeverIsRefusedOpensTheFolderToNobody() throws Exception {
-        try (FolderLock first = FolderLock.take(folder)) {
+    void rejectedAttemptDoesNotReleaseTheLock() throws Exception {
+        try (FolderLock first = FolderLock.take(directory)) {
             assertThat(first).isNotNull();
             assertThat(takenByAnotherProcess()).isFalse();
 
-            assertThat(FolderLock.take(folder)).isNull();
+            assertThat(FolderLock.take(directory)).isNull();
 
             assertThat(takenByAnotherProcess()).isFalse();
-            assertThat(FolderLock.take(folder)).as("refused again").isNull();
+            assertThat(FolderLock.take(directory)).as("refused again").isNull();
         }
         assertThat(takenByAnotherProcess()).isTrue();
-        try (FolderLock next = FolderLock.take(folder)) {
+        try (FolderLock next = FolderLock.take(directory)) {
             assertThat(next).isNotNull();
         }
     }
 
     @Test
     void aLockOutlivesGarbageCollections() throws Exception {
-        try (FolderLock first = FolderLock.take(folder)) {
+        try (FolderLock first = FolderLock.take(directory)) {
             assertThat(first).isNotNull();
             System.gc();
-            assertThat(FolderLock.take(folder)).isNull();
+            assertThat(FolderLock.take(directory)).isNull();
         }
     }
 
     private boolean takenByAnotherProcess() throws Exception {
-        Process other = OtherJvm.of(Taker.class, folder.toString())
+        Process other = OtherJvm.of(Taker.class, directory.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-        assertThat(said).isIn("true", "false");
-        return Boolean.parseBoolean(said);
+        String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+        assertThat(output).isIn("true", "false");
+        return Boolean.parseBoolean(output);
     }
 
-    /** The other process: says whether it could take the folder, and ends. */
+    /** The other process: prints whether it could lock the directory, and exits. */
     static final class Taker {
         private Taker() {}
 

@@ -12,17 +12,17 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills a real process in the middle of its writes, again and again. */
+/** Repeatedly kills a real process in the middle of its writes. */
 class GenerationalFileKillTest {
     private static final int ROUNDS = 4;
 
     @Test
-    void aKilledProcessLosesNothingThatItAcknowledged(@TempDir Path folder) throws Exception {
+    void aKilledProcessLosesNothingThatItAcknowledged(@TempDir Path directory) throws Exception {
         Random random = new Random(7);
-        Path path = folder.resolve("kv.json");
+        Path path = directory.resolve("kv.json");
         long before = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            long acknowledged = writeUntilKilled(path, 5 + random.nextInt(60), folder.resolve("errors.txt"));
+            long acknowledged = writeUntilKilled(path, 5 + random.nextInt(60), directory.resolve("errors.txt"));
 
             GenerationalFile.Loaded loaded = open(path).load();
 
@@ -64,7 +64,7 @@ class GenerationalFileKillTest {
                 .orElse(0L);
     }
 
-    /** The process that is killed: counts up, telling each number once it is safe. */
+    /** The process that is killed. It counts up, and prints each number once it is durable. */
     static final class Writer {
         private Writer() {}
 

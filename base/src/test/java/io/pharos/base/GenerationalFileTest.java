@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GenerationalFileTest {
     private static final Path FILE = Path.of("/data/kv.json");
-    private static final int MOST_STEPS = 12;
+    private static final int MAX_STEPS = 12;
 
     private final CrashingFileOps disk = new CrashingFileOps(1);
 
     @Test
-    void whatWasWrittenIsLoaded() throws IOException {
+    void loadsWhatWasWritten() throws IOException {
         write(plain(), "{1}");
 
         GenerationalFile.Loaded loaded = plain().load();
@@ -31,7 +31,7 @@ class GenerationalFileTest {
     }
 
     @Test
-    void nothingIsLoadedFromAnEmptyFolder() throws IOException {
+    void emptyDirectoryLoadsNothing() throws IOException {
         assertThat(plain().load().content()).isEmpty();
         assertThat(sealed().load().content()).isEmpty();
     }
@@ -49,7 +49,7 @@ class GenerationalFileTest {
     }
 
     @Test
-    void numberingGoesOnAfterARestart() throws IOException {
+    void numberingContinuesAfterARestart() throws IOException {
         write(sealed(), "{1}");
         write(sealed(), "{2}");
 
@@ -57,26 +57,26 @@ class GenerationalFileTest {
     }
 
     @Test
-    void everyKindOfDamageToThePlainFileLeadsToTheNewestGeneration() throws IOException {
-        for (String damage : List.of("", "{1", "\0\0\0", "garbled")) {
+    void corruptPlainFileFallsBackToTheNewestGeneration() throws IOException {
+        for (String corrupt : List.of("", "{1", "\0\0\0", "garbled")) {
             CrashingFileOps fresh = new CrashingFileOps(1);
             GenerationalFile file = GenerationalFile.plain(FILE, 3, GenerationalFileTest::inBraces, fresh);
             write(file, "{1}");
             write(file, "{2}");
-            fresh.damage(FILE, bytes(damage));
+            fresh.overwrite(FILE, bytes(corrupt));
 
             GenerationalFile.Loaded loaded = file.load();
 
             assertThat(text(loaded)).isEqualTo("{2}");
             assertThat(loaded.problems()).singleElement().asString().contains("kv.json", "kv.json.damaged-1");
-            assertThat(fresh.read(FILE.resolveSibling("kv.json.damaged-1"))).isEqualTo(bytes(damage));
+            assertThat(fresh.read(FILE.resolveSibling("kv.json.damaged-1"))).isEqualTo(bytes(corrupt));
         }
     }
 
     @Test
-    void contentOfWhichNoCopyIsGoodIsNotTheSameAsNone() throws IOException {
+    void lostContentDiffersFromNoContent() throws IOException {
         assertThat(plain().load().isLost()).isFalse();
-        disk.damage(FILE, bytes(""));
+        disk.overwrite(FILE, bytes(""));
 
         assertThat(plain().load().isLost()).isTrue();
         assertThat(plain().load().isLost()).isTrue();
@@ -86,7 +86,7 @@ class GenerationalFileTest {
     }
 
     @Test
-    void anyDamagedByteOfAGenerationIsNoticed() throws IOException {
+    void anyCorruptByteOfAGenerationIsDetected() throws IOException {
         write(sealed(), "{1}");
         write(sealed(), "{2}");
         Path newest = FILE.resolveSibling("kv.json.gen-2");
@@ -94,12 +94,12 @@ class GenerationalFileTest {
         for (int i = 0; i < good.length; i++) {
             byte[] bad = good.clone();
             bad[i] ^= 1;
-            disk.damage(newest, bad);
+            disk.overwrite(newest, bad);
 
             assertThat(text(sealed().load())).as("byte %d", i).isEqualTo("{1}");
         }
         for (int length = 0; length < good.length; length++) {
-            disk.damage(newest, Arrays.copyOf(good, length));
+            disk.overwrite(newest, Arrays.copyOf(good, length));
 
             assertThat(text(sealed().load())).as("length %d", length).isEqualTo("{1}");
         }
@@ -109,26 +109,26 @@ class GenerationalFileTest {
     @Test
     void aFileThatAnotherProgramWroteWins() throws IOException {
         write(plain(), "{1}");
-        disk.damage(FILE, bytes("{stock}"));
+        disk.overwrite(FILE, bytes("{other}"));
 
         GenerationalFile.Loaded loaded = plain().load();
 
-        assertThat(text(loaded)).isEqualTo("{stock}");
+        assertThat(text(loaded)).isEqualTo("{other}");
         assertThat(loaded.problems()).isEmpty();
     }
 
     @Test
     void lossOfPowerAtAnyStepLeavesTheOldOrTheNewContent() throws IOException {
-        for (int step = 0; step < MOST_STEPS; step++) {
+        for (int step = 0; step < MAX_STEPS; step++) {
             for (int seed = 0; seed < 50; seed++) {
                 for (boolean plain : new boolean[] {true, false}) {
-                    loseDuringThirdWrite(step, seed, plain);
+                    losePowerDuringThirdWrite(step, seed, plain);
                 }
             }
         }
     }
 
-    private static void loseDuringThirdWrite(int step, int seed, boolean plain) throws IOException {
+    private static void losePowerDuringThirdWrite(int step, int seed, boolean plain) throws IOException {
         CrashingFileOps fresh = new CrashingFileOps(seed);
         GenerationalFile file = open(fresh, plain);
         write(file, "{1}");
@@ -152,9 +152,9 @@ class GenerationalFileTest {
     }
 
     @Test
-    void aFailedWriteSaysWhereAndWhyAndTheNextOneSucceeds() throws IOException {
+    void failedWriteNamesFileAndCauseAndTheNextOneSucceeds() throws IOException {
         int failures = 0;
-        for (int step = 0; step < MOST_STEPS; step++) {
+        for (int step = 0; step < MAX_STEPS; step++) {
             CrashingFileOps fresh = new CrashingFileOps(step);
             GenerationalFile file = open(fresh, true);
             write(file, "{1}");
@@ -170,14 +170,14 @@ class GenerationalFileTest {
             assertThat(text(open(fresh, true).load())).isEqualTo("{3}");
             assertThat(fresh.files()).noneMatch(path -> path.toString().endsWith(".tmp"));
         }
-        assertThat(failures).isGreaterThan(5).isLessThan(MOST_STEPS);
+        assertThat(failures).isGreaterThan(5).isLessThan(MAX_STEPS);
     }
 
     /** Only the sync after the last rename can fail with the new content in place. */
     @Test
     void aFirstWriteThatFailedLeavesNothingToLoad() throws IOException {
         int leftNothing = 0;
-        for (int step = 0; step < MOST_STEPS; step++) {
+        for (int step = 0; step < MAX_STEPS; step++) {
             CrashingFileOps fresh = new CrashingFileOps(step);
             fresh.failOnceAfter(step);
             try {
@@ -194,8 +194,8 @@ class GenerationalFileTest {
     }
 
     @Test
-    void aFolderThatCannotBeMadeIsNamed(@TempDir Path folder) throws IOException {
-        Path inTheWay = Files.writeString(folder.resolve("taken"), "a file");
+    void directoryThatCannotBeCreatedIsNamed(@TempDir Path directory) throws IOException {
+        Path inTheWay = Files.writeString(directory.resolve("taken"), "a file");
         GenerationalFile file = GenerationalFile.sealed(inTheWay.resolve("kv.json"), 2, FileOps.system());
 
         assertThatThrownBy(() -> file.write(bytes("{}")))

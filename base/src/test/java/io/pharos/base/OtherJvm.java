@@ -8,7 +8,7 @@ import java.util.List;
 final class OtherJvm {
     private OtherJvm() {}
 
-    /** Runs a main class; not started yet. */
+    /** Builds the command that runs a main class. The caller starts it. */
     static ProcessBuilder of(Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -1,4 +1,4 @@
-/** Tests of the ground. Crashes are played on a file system in memory and by killing a real process. */
+/** Tests of the base module. Crashes are simulated with an in-memory file system, and by killing a real process. */
 @NullMarked
 package io.pharos.base;
 

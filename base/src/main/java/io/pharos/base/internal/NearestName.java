@@ -11,7 +11,10 @@ public final class NearestName {
 
     private NearestName() {}
 
-    /** The known name with the fewest edits, if they are at most a third of its letters, rounded up. Case does not count. */
+    /**
+     * The known name with the fewest edits, if they are at most a third of its letters, rounded up. Case does not
+     * count.
+     */
     public static Optional<String> of(String unknown, Collection<String> known) {
         return of(unknown, known, MAX_CHARS);
     }
