@@ -6,8 +6,8 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Lets tests await for a minute what they give no limit of their own, so that a busy machine fails none. JUnit finds it by
- * itself in each module that uses the testkit.
+ * Sets Awaitility's default timeout to one minute, so that tests do not fail on a busy machine. JUnit discovers it
+ * automatically in each module that uses the testkit.
  */
 public final class AwaitPatience implements LauncherSessionListener {
     @Override

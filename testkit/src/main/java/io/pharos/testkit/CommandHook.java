@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.BooleanSupplier;
 
-/** Lets a test stand in for the shell command of {@code --exec}. The command hands over its variables in a file, and waits. */
+/**
+ * Lets a test stand in for the shell command of {@code --exec}. The command hands over its variables in a file, and
+ * waits.
+ */
 public final class CommandHook {
     private final Path script;
     private final Path request;

@@ -14,8 +14,8 @@ import org.apache.lucene.tests.mockfile.FilterFileChannel;
 import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 
 /**
- * A folder of the real file system whose disk stops answering when it is told to: whoever writes or syncs through a channel
- * waits until it goes on. What is mapped is not held up. Thread-safe.
+ * A directory of the real file system whose disk can be made to hang. Writes and syncs through a channel then block
+ * until it resumes. Memory-mapped access is not blocked. Thread-safe.
  */
 public final class HangingDisk extends FilterFileSystemProvider {
     private final Path real;
@@ -23,36 +23,36 @@ public final class HangingDisk extends FilterFileSystemProvider {
     private volatile CountDownLatch hanging = new CountDownLatch(0);
 
     /**
-     * Answers at first.
+     * Creates a disk that does not hang yet.
      *
-     * @param real must exist
+     * @param real the directory; must exist
      */
     public HangingDisk(Path real) {
         super("hanging://", FileSystems.getDefault());
         this.real = real;
     }
 
-    /** The folder, for use through this disk. */
+    /** The directory, for access through this disk. */
     public Path root() {
         return wrapPath(real);
     }
 
-    /** Answers nobody until {@link #goOn()}. */
+    /** Blocks all writes and syncs until {@link #goOn()}. */
     public void hang() {
         hanging = new CountDownLatch(1);
     }
 
-    /** Answers again, those who wait first. */
+    /** Resumes, and releases the blocked operations. */
     public void goOn() {
         hanging.countDown();
     }
 
-    /** How often something was brought to the disk. */
+    /** The number of fsyncs so far. */
     public int syncs() {
         return syncs.get();
     }
 
-    private void answer() throws IOException {
+    private void awaitResume() throws IOException {
         try {
             hanging.await();
         } catch (InterruptedException stop) {
@@ -67,14 +67,14 @@ public final class HangingDisk extends FilterFileSystemProvider {
         return new FilterFileChannel(super.newFileChannel(path, options, attributes)) {
             @Override
             public void force(boolean metaData) throws IOException {
-                answer();
+                awaitResume();
                 syncs.incrementAndGet();
                 super.force(metaData);
             }
 
             @Override
             public int write(ByteBuffer bytes, long position) throws IOException {
-                answer();
+                awaitResume();
                 return super.write(bytes, position);
             }
         };

@@ -9,7 +9,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What is logged, as text, from its creation to its close. Thread-safe; tests that use it do not run at once. */
+/**
+ * Captures log messages from its creation until it is closed. Thread-safe, but tests that use it must not run
+ * concurrently.
+ */
 public final class LogLines implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -17,9 +20,9 @@ public final class LogLines implements AutoCloseable {
     private final AppenderBase<ILoggingEvent> appender;
 
     /**
-     * Listens.
+     * Starts capturing.
      *
-     * @param name of the logger, whose children are heard too
+     * @param name of the logger; its child loggers are captured too
      */
     public LogLines(String name) {
         logger = (Logger) LoggerFactory.getLogger(name);
@@ -35,9 +38,9 @@ public final class LogLines implements AutoCloseable {
         logger.addAppender(appender);
     }
 
-    /** The lines that begin with some words, in the order of their writing. */
-    public List<String> of(String words) {
-        return lines.stream().filter(line -> line.startsWith(words)).toList();
+    /** The lines that start with a prefix, in logging order. */
+    public List<String> of(String prefix) {
+        return lines.stream().filter(line -> line.startsWith(prefix)).toList();
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.pharos.base.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that stands still until a test moves it. Thread-safe. */
+/** A clock that only moves when a test advances it. Thread-safe. */
 public final class ManualClock implements Clock {
     private final AtomicLong wallMillis = new AtomicLong(1_700_000_000_000L);
     private final AtomicLong nanos = new AtomicLong(1_000_000_000L);

@@ -7,8 +7,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scheduler whose tasks run on the test's own thread when {@link #advance} passes their time; moves its
- * {@link ManualClock} along. One thread advances it; any thread may add and drop tasks.
+ * A scheduler that runs tasks on the test's thread when {@link #advance} passes their due time. It also advances its
+ * {@link ManualClock}. One thread advances it; any thread may add and cancel tasks.
  */
 public final class ManualScheduler implements Scheduler {
     private final ManualClock clock;
@@ -16,7 +16,6 @@ public final class ManualScheduler implements Scheduler {
             Comparator.<Task>comparingLong(task -> task.dueNanos).thenComparingLong(task -> task.order));
     private long order;
 
-    /** Creates one without tasks. */
     public ManualScheduler(ManualClock clock) {
         this.clock = clock;
     }
@@ -31,7 +30,7 @@ public final class ManualScheduler implements Scheduler {
         return add(period, period, task);
     }
 
-    /** Moves time forward, running what falls due at its due time, in order. */
+    /** Advances the time, and runs the tasks that become due, in order and each at its due time. */
     public void advance(Duration duration) {
         long end = clock.monotonicNanos() + duration.toNanos();
         for (Task next = removeDue(end); next != null; next = removeDue(end)) {

@@ -3,7 +3,7 @@ package io.pharos.testkit;
 import io.pharos.base.Clock;
 import java.time.Duration;
 
-/** How long this machine has stood still: what a thread overslept that wants to sleep for a moment only. Thread-safe. */
+/** Measures pauses of the whole machine, as the time by which a thread oversleeps its short sleeps. Thread-safe. */
 final class Pauses {
     static final Duration SLEEP = Duration.ofMillis(50);
 
@@ -11,13 +11,13 @@ final class Pauses {
     private long wokenNanos;
     private long nanos;
 
-    /** Counts when it is told that the thread is awake. */
+    /** Creates a detector without a thread. The caller invokes {@link #awake}. */
     Pauses(Clock clock) {
         this.clock = clock;
         this.wokenNanos = clock.monotonicNanos();
     }
 
-    /** Counts from now on, as long as this process lives. */
+    /** Starts a detector that runs for the rest of the process. */
     static Pauses watch() {
         Pauses pauses = new Pauses(Clock.system());
         Thread thread = new Thread(pauses::sleep, "pauses");
@@ -42,7 +42,7 @@ final class Pauses {
         wokenNanos = clock.monotonicNanos();
     }
 
-    /** All pauses so far; one that has just ended may not have woken the thread yet, and counts too. */
+    /** The total of all pauses so far, including one that has just ended and has not woken the thread yet. */
     synchronized long nanos() {
         return nanos + oversleptNanos();
     }

@@ -4,8 +4,8 @@ import io.pharos.base.Clock;
 import java.time.Duration;
 
 /**
- * Measures what may take so long and no longer. It stands still while the whole machine does, so that a limit can be as
- * strict as what users are promised. Thread-safe.
+ * Measures a duration for a test with a time limit. It excludes pauses of the whole machine, so that the limit can be
+ * as strict as the documented guarantee. Thread-safe.
  */
 public final class Stopwatch {
     private static final Pauses PAUSES = Pauses.watch();
@@ -22,7 +22,7 @@ public final class Stopwatch {
         this.pausedBeforeNanos = pauses.nanos();
     }
 
-    /** One that runs from now on. */
+    /** Starts a stopwatch. */
     public static Stopwatch start() {
         return new Stopwatch(Clock.system(), PAUSES);
     }
@@ -32,7 +32,7 @@ public final class Stopwatch {
         return Duration.ofNanos(clock.monotonicNanos() - startNanos).minus(paused());
     }
 
-    /** The pauses since its start, which what was measured by other means may have taken longer. */
+    /** The total of the pauses since the start. A duration that was measured by other means may include this much. */
     public Duration paused() {
         return Duration.ofNanos(pauses.nanos() - pausedBeforeNanos);
     }

@@ -36,8 +36,8 @@ import org.bouncycastle.util.io.pem.PemObject;
  */
 public record TestCertificate(Path certificate, Path key, KeyPair pair) {
 
-    /** Creates one in {@code folder}, with {@code name} as its subject and in the names of the files. */
-    public static TestCertificate create(Path folder, String name)
+    /** Creates a certificate in {@code directory}, with {@code name} as its subject and in the names of the files. */
+    public static TestCertificate create(Path directory, String name)
             throws GeneralSecurityException, IOException, OperatorCreationException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
@@ -53,15 +53,15 @@ public record TestCertificate(Path certificate, Path key, KeyPair pair) {
                 .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
                 .getEncoded();
         return new TestCertificate(
-                write(folder.resolve(name + ".pem"), "CERTIFICATE", der),
+                write(directory.resolve(name + ".pem"), "CERTIFICATE", der),
                 write(
-                        folder.resolve(name + ".key"),
+                        directory.resolve(name + ".key"),
                         "PRIVATE KEY",
                         pair.getPrivate().getEncoded()),
                 pair);
     }
 
-    /** Writes the key once more, encrypted, and gives its file. */
+    /** Writes an encrypted copy of the key, and returns its file. */
     public Path encryptedKey(String password) throws IOException, OperatorCreationException {
         PemObject pem = new JcaPKCS8Generator(
                         pair.getPrivate(),

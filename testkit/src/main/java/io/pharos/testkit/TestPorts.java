@@ -12,9 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Ports for servers that cannot bind port 0, without a race between picking and binding.
  *
- * <p>They lie below the ephemeral range, so no outgoing connection takes one. They come in blocks of four: a broker's VIP
- * port, a marker, its port and its HA port. This JVM listens on the marker until it exits, which keeps other tests, in any
- * process, out of the block. The port 10,000 higher, the default for metrics, is reserved with it.
+ * <p>They lie below the ephemeral range, so no outgoing connection takes one. They come in blocks of four: a broker's
+ * VIP port, a marker, its port and its HA port. This JVM listens on the marker until it exits, which keeps other tests,
+ * in any process, out of the block. The port 10,000 higher, the default for metrics, is reserved with it.
  */
 public final class TestPorts {
     private static final int LOWEST = 12_000;

@@ -1,4 +1,4 @@
-/** Fakes for tests: time moved by hand, and what else tests of several modules share. */
+/** Test fakes and helpers that several modules share, such as a manual clock. */
 @NullMarked
 package io.pharos.testkit;
 

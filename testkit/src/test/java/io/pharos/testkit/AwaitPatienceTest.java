@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class AwaitPatienceTest {
     @Test
-    void whatIsAwaitedWithoutALimitHasAMinute() {
+    void defaultTimeoutIsOneMinute() {
         assertThatThrownBy(() -> await().pollDelay(Duration.ofMinutes(2)).until(() -> true))
                 .hasMessageContaining("1 minute");
     }

@@ -12,7 +12,7 @@ class StopwatchTest {
     private final Pauses pauses = new Pauses(clock);
 
     @Test
-    void itRunsAsLongAsTheMachineDoes() {
+    void countsTimeWhileTheMachineRuns() {
         Stopwatch watch = new Stopwatch(clock, pauses);
         for (int i = 0; i < 20; i++) {
             clock.advance(Pauses.SLEEP);
@@ -23,7 +23,7 @@ class StopwatchTest {
     }
 
     @Test
-    void itStandsStillWhileTheMachineDoesWhoeverWakesFirst() {
+    void excludesMachinePausesWhicheverThreadWakesFirst() {
         clock.advance(PAUSE);
         Stopwatch watch = new Stopwatch(clock, pauses);
         pauses.awake();
