@@ -13,24 +13,27 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the leader has heard from the replicas of one group. It is not replicated. Runs on the controller's loop. */
+/**
+ * The heartbeats that the leader has received from the replicas of one group. This state is not replicated. Confined to
+ * the controller's loop.
+ */
 final class Contacts {
     private static final long DEFAULT_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final long FORGET_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long EXPIRY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Map<String, Contact> byToken = new LinkedHashMap<>();
 
     /** Incarnations whose address refuses connections. */
     private final Set<Long> refusing = new HashSet<>();
 
-    /** Silence counts only from here: the start of the leadership, or the end of a pause. */
+    /** Heartbeat timeouts count only from this time: the start of the leadership, or the end of a pause. */
     private long listeningSinceNanos;
 
     /** A replica's latest heartbeat. */
     static final class Contact {
         final ReplicaHeartbeat heartbeat;
         final long connectionId;
-        final long heardNanos;
+        final long receivedNanos;
 
         /** When its log start last moved; null if it has not. */
         @Nullable
@@ -38,10 +41,10 @@ final class Contacts {
 
         final CompletableFuture<ReplicaHeartbeat.Answer> response = new CompletableFuture<>();
 
-        Contact(ReplicaHeartbeat heartbeat, long connectionId, long heardNanos) {
+        Contact(ReplicaHeartbeat heartbeat, long connectionId, long receivedNanos) {
             this.heartbeat = heartbeat;
             this.connectionId = connectionId;
-            this.heardNanos = heardNanos;
+            this.receivedNanos = receivedNanos;
         }
 
         ReplicaHeartbeat.Position position() {
@@ -87,7 +90,7 @@ final class Contacts {
         if (previous != null && previous.heartbeat.identity().equals(contact.heartbeat.identity())) {
             contact.startMovedNanos = previous.log().start() == contact.log().start()
                     ? previous.startMovedNanos
-                    : Long.valueOf(contact.heardNanos);
+                    : Long.valueOf(contact.receivedNanos);
         }
         refusing.remove(contact.heartbeat.identity().incarnation());
     }
@@ -100,8 +103,8 @@ final class Contacts {
         refusing.add(member.incarnation());
     }
 
-    void forgetOld(long nowNanos) {
-        byToken.values().removeIf(contact -> nowNanos - contact.heardNanos > FORGET_NANOS + contact.timeoutNanos());
+    void removeExpired(long nowNanos) {
+        byToken.values().removeIf(contact -> nowNanos - contact.receivedNanos > EXPIRY_NANOS + contact.timeoutNanos());
     }
 
     private @Nullable Contact of(Member member) {
@@ -115,17 +118,17 @@ final class Contacts {
         Contact contact = of(member);
         return contact != null
                         && !refusing.contains(member.incarnation())
-                        && nowNanos - contact.heardNanos <= contact.timeoutNanos()
+                        && nowNanos - contact.receivedNanos <= contact.timeoutNanos()
                 ? contact
                 : null;
     }
 
-    long silenceNanos(Member member, long nowNanos) {
+    long nanosSinceHeartbeat(Member member, long nowNanos) {
         Contact contact = of(member);
-        return contact == null ? Long.MAX_VALUE : nowNanos - contact.heardNanos;
+        return contact == null ? Long.MAX_VALUE : nowNanos - contact.receivedNanos;
     }
 
-    /** Whether a member is known to be dead. A new leader knows neither for a while. */
+    /** Whether a member is known to be dead. For a while, a new leader considers a member neither dead nor alive. */
     boolean isDead(Member member, long nowNanos) {
         Contact contact = of(member);
         long timeout = contact != null

@@ -146,7 +146,7 @@ public final class Controller implements AutoCloseable {
                 "pharos_controller_healthy",
                 "1 if it is a voter, knows a leader and agrees with its peers.",
                 () -> leader() != null && formation.problem() == null ? 1 : 0);
-        ControllerMetrics.show(metrics, state);
+        ControllerMetrics.register(metrics, state);
     }
 
     private static void checkPort(String bind, int port) throws IOException {
@@ -183,7 +183,7 @@ public final class Controller implements AutoCloseable {
                         changes,
                         ChangeController.SPEC,
                         operators.before(changes, request -> Target.EVERYTHING, Handler.answering(this::change)))
-                .on(lookups, KnowsGroup.SPEC, Handler.answering((request, exchange) -> known.answer(request)))
+                .on(lookups, KnowsGroup.SPEC, Handler.answering((request, exchange) -> known.respond(request)))
                 .behind(access.rules()::gate)
                 .build();
         RemotingServerConfig shared = RemotingSetup.of(config);
@@ -219,7 +219,7 @@ public final class Controller implements AutoCloseable {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(
                         same -> elector.heartbeat(same, exchange.connection().id()))
-                .thenApply(answer -> Reply.ok(peers, answer.encode()))
+                .thenApply(response -> Reply.ok(peers, response.encode()))
                 .exceptionally(failure -> {
                     if (failure.getCause() instanceof RequestFailed refusal
                             && refusal.code() == ReplicaHeartbeat.NOT_LEADER) {

@@ -8,7 +8,10 @@ import io.pharos.server.config.Settings;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The name server's keys for its controller. All but {@code controllerRaftPortOffset} and {@code controllerPeerAllow} are Apache RocketMQ's. */
+/**
+ * The name server's keys for its controller. All but {@code controllerRaftPortOffset} and {@code controllerPeerAllow}
+ * are Apache RocketMQ's.
+ */
 public final class ControllerKeys {
     public static final ConfigKey<String> GROUP =
             ConfigKey.text("controllerDLegerGroup", "group1", Use.START, "Name of the controllers' Raft group.");
@@ -53,7 +56,7 @@ public final class ControllerKeys {
 
     private ControllerKeys() {}
 
-    /** What keeps a controller from starting with these settings, a sentence each. */
+    /** The problems that prevent a controller from starting with these settings, one sentence each. */
     public static List<String> problems(Settings config) {
         if (config.get(RAFT_TLS)
                 && Stream.of(ServerKeys.TLS_CERTIFICATE, ServerKeys.TLS_KEY, ServerKeys.TLS_TRUST)

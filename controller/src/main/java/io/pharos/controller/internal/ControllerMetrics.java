@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 final class ControllerMetrics {
     private ControllerMetrics() {}
 
-    static void show(ServerMetrics metrics, ControllerState state) {
+    static void register(ServerMetrics metrics, ControllerState state) {
         perGroup(
                 metrics,
                 state,

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * release with other rules replays the same log to the same state. One thread applies; any thread reads.
  */
 public final class ControllerState {
-    /** An entry with a roster starts with this state, which no build applies. An older build ignores the bytes after it. */
+    /**
+     * An entry with a roster starts with this state, which no build applies. An older build ignores the bytes after it.
+     */
     private static final GroupState NO_GROUP = new GroupState("", "", 0, 0, 0, 0, 0, 0, List.of());
 
     private final Map<String, GroupState> groups = new ConcurrentHashMap<>();
@@ -51,7 +53,7 @@ public final class ControllerState {
         return roster;
     }
 
-    /** Of two rosters with the same version, the first one holds. */
+    /** Of two rosters with the same version, the first one wins. */
     void apply(Entry entry) {
         apply(entry.group());
         if (entry.roster().version() > roster.version()) {

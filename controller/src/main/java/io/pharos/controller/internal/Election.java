@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a group needs another master at one moment, and which. */
+/** Decides whether a group needs a new master at a given time, and which member that is. */
 record Election(GroupState group, Contacts contacts, long nowNanos) {
 
-    /** Replicas whose disks fill evenly delete a segment at about the same time, which is no reason to move the master. */
+    /**
+     * Replicas whose disks fill evenly delete a segment at about the same time, which is no reason to move the master.
+     */
     private static final long DELETION_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** The next state; null to leave the group as it is. */
@@ -39,7 +41,9 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
         return lost ? amongUnsure() : null;
     }
 
-    /** A log with epochs belongs to a group that the controller has lost. Only an operator knows whether it is complete. */
+    /**
+     * A log with epochs belongs to a group that the controller has lost. Only an operator knows whether it is complete.
+     */
     private @Nullable GroupState first() {
         if (contacts.all().stream().anyMatch(contact -> contact.position().lastEpoch() > 0)) {
             return Transitions.awaitOperator(group);
@@ -48,7 +52,10 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
         return best == null ? null : found(best);
     }
 
-    /** A single broker that becomes a group had one copy before, and goes on with it until the others have caught up. */
+    /**
+     * A single broker that becomes a group had one copy before, and continues with that minimum until the others have
+     * caught up.
+     */
     private GroupState found(Member member) {
         return appoint(member, contactOf(member).position().end() > 0 ? 1 : minimumOf(member));
     }
@@ -136,17 +143,17 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
      * positions count only once they know that the old master is deposed.
      */
     private @Nullable GroupState amongUnsure() {
-        List<Member> heard = group.syncStateSet().stream()
+        List<Member> reporting = group.syncStateSet().stream()
                 .filter(member -> contacts.alive(member, nowNanos) != null)
                 .toList();
         int needed = Math.min(group.minInSync(), group.syncStateSet().size());
-        if (heard.size() < needed) {
+        if (reporting.size() < needed) {
             return null;
         }
         if (group.masterId() != GroupState.NO_MASTER) {
             return group.withMaster(GroupState.NO_MASTER, group.members());
         }
-        List<Member> fenced = heard.stream()
+        List<Member> fenced = reporting.stream()
                 .filter(member -> contactOf(member).position().knownEpoch() == group.masterEpoch())
                 .toList();
         Member best = longest(fenced);
@@ -155,7 +162,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
         }
         Contact contact = contactOf(best);
         boolean empty = contact.position().end() == 0;
-        // Everything that was heard is known to have lost data, so a replica that is still missing may have more.
+        // The longest reported log is known to have lost data, so a replica that has not reported yet may have more.
         if ((empty && group.members().size() > 1)
                 || (contact.log().corrupt()
                         && fenced.size() < group.syncStateSet().size())) {
@@ -218,10 +225,10 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     GroupState elect(Member member) {
-        // The member that has been silent longest is the least likely to come back.
+        // The member with the oldest heartbeat is the least likely to come back.
         List<Member> gone = group.syncStateSet().stream()
                 .filter(other -> other.id() != member.id() && isGone(other))
-                .sorted(Comparator.comparingLong(other -> -contacts.silenceNanos(other, nowNanos)))
+                .sorted(Comparator.comparingLong(other -> -contacts.nanosSinceHeartbeat(other, nowNanos)))
                 .toList();
         return Transitions.elect(
                 group,

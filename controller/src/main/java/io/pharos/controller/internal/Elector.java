@@ -67,7 +67,7 @@ public final class Elector {
         this.refusesConnections = refusesConnections;
     }
 
-    /** Says whether this controller leads, with all earlier decisions applied. */
+    /** Sets whether this controller leads, with all earlier decisions applied. */
     public void lead(boolean leading) {
         groups.values().forEach(group -> group.end(notLeader()));
         groups.clear();
@@ -148,7 +148,7 @@ public final class Elector {
                 }));
     }
 
-    /** To be called every {@link #TICK}. A pause of this process is not held against the replicas. */
+    /** Must be called every {@link #TICK}. A pause of this process does not count toward the replicas' timeouts. */
     public void tick() {
         long now = clock.monotonicNanos();
         boolean paused = now - tickNanos > PAUSE_NANOS;
@@ -157,7 +157,7 @@ public final class Elector {
             if (paused) {
                 group.contacts.resumed(now);
             }
-            group.contacts.forgetOld(now);
+            group.contacts.removeExpired(now);
             group.review();
         }
     }

@@ -128,13 +128,13 @@ final class Formation {
             if (node == null && recovering && membership.isListed()) {
                 recover();
             }
-            Map<String, VoterRequest.Status> others = askOthers();
+            Map<String, VoterRequest.Status> others = fetchPeerStatuses();
             requireListed();
             if (node == null) {
                 enter(others);
             }
             if (!member && node != null) {
-                askLeader(Operation.ADD);
+                requestFromLeader(Operation.ADD);
                 Files.delete(joining);
                 member = true;
                 LOG.info("controller has rejoined its group id=[{}]", voters().self());
@@ -174,7 +174,7 @@ final class Formation {
         FileOps.system().syncFolder(Objects.requireNonNull(joining.getParent(), "directory"));
     }
 
-    /** A disk that takes no writes is no reason to delete the state, and Ratis would fail on it again. */
+    /** A disk that rejects writes is no reason to delete the state, and Ratis would fail on it again. */
     private void requireWritable() throws IOException {
         Path probe = directory.resolveSibling("probe");
         try {
@@ -208,14 +208,14 @@ final class Formation {
         }
     }
 
-    private Map<String, VoterRequest.Status> askOthers() throws IOException {
+    private Map<String, VoterRequest.Status> fetchPeerStatuses() throws IOException {
         Map<String, VoterRequest.Status> others = new TreeMap<>();
         Peers.Refused refusal = null;
-        Voters asked = voters();
-        for (String id : asked.others()) {
+        Voters current = voters();
+        for (String id : current.others()) {
             try {
-                Command response =
-                        peers.get(asked.address(id), new VoterRequest(Operation.STATUS, asked.self()), STATUS_TIMEOUT);
+                Command response = peers.get(
+                        current.address(id), new VoterRequest(Operation.STATUS, current.self()), STATUS_TIMEOUT);
                 VoterRequest.Status status = VoterRequest.Status.decode(response.body());
                 membership.adopt(status.roster());
                 others.put(id, status);
@@ -274,7 +274,7 @@ final class Formation {
                     directory);
             markJoining();
         }
-        askLeader(Operation.REMOVE);
+        requestFromLeader(Operation.REMOVE);
         clear();
         node = launcher.start(RaftNode.Start.JOIN);
     }
@@ -289,11 +289,11 @@ final class Formation {
         }
     }
 
-    private void askLeader(Operation operation) throws IOException {
-        Voters asked = voters();
-        for (String id : asked.others()) {
+    private void requestFromLeader(Operation operation) throws IOException {
+        Voters current = voters();
+        for (String id : current.others()) {
             try {
-                peers.get(asked.address(id), new VoterRequest(operation, voters().self()), CHANGE_TIMEOUT);
+                peers.get(current.address(id), new VoterRequest(operation, voters().self()), CHANGE_TIMEOUT);
                 return;
             } catch (IOException notLeader) {
                 LOG.debug("membership change not accepted by=[{}]", id, notLeader);

@@ -36,7 +36,7 @@ final class GroupLeader {
     private final Clock clock;
     private final GroupHistory history;
 
-    /** Whether a controller remembers an earlier group of this name; null until that is asked. */
+    /** Whether a controller remembers an earlier group of this name; null until the controllers are queried. */
     private @Nullable CompletableFuture<Boolean> existed;
 
     private boolean proposing;
@@ -49,7 +49,7 @@ final class GroupLeader {
         final long fromEpoch;
         final long sinceNanos;
         final CompletableFuture<GroupState> result = new CompletableFuture<>();
-        boolean told;
+        boolean masterNotified;
 
         Handover(long target, boolean force, long fromEpoch, long sinceNanos) {
             this.target = target;
@@ -132,8 +132,8 @@ final class GroupLeader {
             if (group != null
                     && !contact.response.isDone()
                     && (contact.heartbeat.seenVersion() < group.version()
-                            || now - contact.heardNanos >= HOLD_NANOS
-                            || (handover != null && !handover.told && isMaster(contact, group)))) {
+                            || now - contact.receivedNanos >= HOLD_NANOS
+                            || (handover != null && !handover.masterNotified && isMaster(contact, group)))) {
                 respond(contact, group);
             }
         }
@@ -194,7 +194,9 @@ final class GroupLeader {
         return elected;
     }
 
-    /** An empty replica starts no new group under a name that is remembered: a survivor of the old one may still come. */
+    /**
+     * An empty replica starts no new group under a name that is remembered: a survivor of the old one may still come.
+     */
     private @Nullable GroupState create(Contact contact) {
         Identity identity = contact.heartbeat.identity();
         if (contact.position().lastEpoch() > 0) {
@@ -259,7 +261,7 @@ final class GroupLeader {
         }
         Handover wanted = member.id() == group.masterId() ? handover : null;
         if (wanted != null) {
-            wanted.told = true;
+            wanted.masterNotified = true;
         }
         boolean stepDown = wanted != null
                 || (member.id() == group.masterId()

@@ -37,7 +37,7 @@ final class KnownGroups implements GroupHistory {
     private final Peers peers;
     private volatile Set<String> stored;
 
-    /** Those that the controller's state had when they were last written. */
+    /** The groups that the controller's state had when the file was last written. */
     private Set<String> current = Set.of();
 
     KnownGroups(Path path, ControllerState state, Supplier<Voters> voters, Peers peers) throws IOException {
@@ -71,7 +71,7 @@ final class KnownGroups implements GroupHistory {
         }
     }
 
-    Reply answer(KnowsGroup request) {
+    Reply respond(KnowsGroup request) {
         update();
         return Reply.ok(ExtFields.of(KnowsGroup.KNOWN, Boolean.toString(stored.contains(request.brokerName()))));
     }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Refuses calls on the Raft port that do not come from a listed controller's host or an allowed address. */
-record PeerFilter(Supplier<Voters> voters, AddressList allowed, LogLimiter noise) implements ServerInterceptor {
+record PeerFilter(Supplier<Voters> voters, AddressList allowed, LogLimiter logLimiter) implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
     @Override
@@ -29,7 +29,7 @@ record PeerFilter(Supplier<Voters> voters, AddressList allowed, LogLimiter noise
                                 PeerHosts.of(voters.get().addresses().values()), peer.getAddress()))) {
             return next.startCall(call, headers);
         }
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.warn(
                     "Raft call refused, its host is not in controllerDLegerPeers or controllerPeerAllow peer=[{}]",
                     remote);

@@ -52,7 +52,9 @@ final class RaftNode implements AutoCloseable {
     private final RaftGroupId groupId;
     private final RatisStateMachine machine;
 
-    /** Ratis's gRPC logs a stack trace for each connection that is not HTTP/2. The reference keeps the logger's level. */
+    /**
+     * Ratis's gRPC logs a stack trace for each connection that is not HTTP/2. The reference keeps the logger's level.
+     */
     private final Logger transportLog = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty");
 
     private final RaftServer server;
@@ -171,7 +173,7 @@ final class RaftNode implements AutoCloseable {
         return leader == null ? null : leader.toString();
     }
 
-    /** Why this node cannot go on; null while it can. */
+    /** Why this node cannot continue; null while it can. */
     @Nullable
     String failure() {
         Throwable cause = machine.logFailure();
@@ -229,7 +231,9 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Makes the follower that has responded last the leader. After a mere step-down, this node could be elected again. */
+    /**
+     * Makes the follower that has responded last the leader. After a mere step-down, this node could be elected again.
+     */
     CompletableFuture<Void> transferLeadership() {
         RaftPeerId successor = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .min(Comparator.comparingLong(follower -> follower.getLastRpcElapsedTimeMs()))

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Mutual TLS for Ratis. A controller shows the same certificate as a server and as a client. */
+/** Mutual TLS for Ratis. A controller presents the same certificate as a server and as a client. */
 final class RaftTls {
     private static final Logger LOG = LoggerFactory.getLogger(RaftTls.class);
 
     private RaftTls() {}
 
     /** Null if the Raft port uses plaintext. */
-    static @Nullable GrpcTlsConfig of(Settings config, LogLimiter noise) throws IOException {
+    static @Nullable GrpcTlsConfig of(Settings config, LogLimiter logLimiter) throws IOException {
         if (!config.get(ControllerKeys.RAFT_TLS)) {
             return null;
         }
@@ -47,7 +47,7 @@ final class RaftTls {
                         certificates,
                         Set.copyOf(config.names(ControllerKeys.PEER_CERTIFICATES)),
                         config.get(ServerKeys.TLS_VERIFY_HOST_NAME),
-                        noise));
+                        logLimiter));
         return (ciphers.isEmpty() ? tls : tls.setCipherSuites(ciphers)).build();
     }
 
@@ -111,23 +111,26 @@ final class RaftTls {
         }
     }
 
-    /** Checks the issuer and the certificate's names in both directions. gRPC's host name check applies only if it is wanted. */
+    /**
+     * Checks the issuer and the certificate's names in both directions. gRPC's host name check applies only if it is
+     * wanted.
+     */
     private static final class Trust extends X509ExtendedTrustManager {
         private final RaftCertificates certificates;
         private final Set<String> names;
         private final boolean verifyHostName;
-        private final LogLimiter noise;
+        private final LogLimiter logLimiter;
 
         @FunctionalInterface
         private interface Check {
             void by(X509ExtendedTrustManager trust) throws CertificateException;
         }
 
-        Trust(RaftCertificates certificates, Set<String> names, boolean verifyHostName, LogLimiter noise) {
+        Trust(RaftCertificates certificates, Set<String> names, boolean verifyHostName, LogLimiter logLimiter) {
             this.certificates = certificates;
             this.names = names;
             this.verifyHostName = verifyHostName;
-            this.noise = noise;
+            this.logLimiter = logLimiter;
         }
 
         private void check(X509Certificate[] chain, Check check) throws CertificateException {
@@ -137,7 +140,7 @@ final class RaftTls {
                     throw new CertificateException("it has none of the names in controllerPeerCertificates");
                 }
             } catch (CertificateException refused) {
-                if (noise.allows()) {
+                if (logLimiter.allows()) {
                     LOG.warn(
                             "certificate of a Raft peer refused subject=[{}] reason=[{}]",
                             Quoted.bounded(chain[0].getSubjectX500Principal().getName()),

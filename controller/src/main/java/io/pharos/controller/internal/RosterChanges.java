@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * The leader's changes of the roster, one at a time. An added controller is only listed: it asks for its vote itself once
- * it runs ({@link Formation}), so adding one that never starts costs no quorum.
+ * The leader's changes of the roster, one at a time. An added controller is only listed: it asks for its vote itself
+ * once it runs ({@link Formation}), so adding one that never starts costs no quorum.
  */
 record RosterChanges(Membership membership, RaftNode node) {
     private static final int MAX_CONTROLLERS = 9;

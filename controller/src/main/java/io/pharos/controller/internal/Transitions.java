@@ -42,7 +42,7 @@ final class Transitions {
         return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
     }
 
-    /** Adds a replica or takes its new incarnation. A restart ends a mastership. */
+    /** Adds a replica or records its new incarnation. A restart ends a mastership. */
     static GroupState register(GroupState group, Identity identity, int featureLevel) {
         List<Member> members = new ArrayList<>(group.members());
         Member known = memberOf(group, identity);
@@ -70,8 +70,8 @@ final class Transitions {
     }
 
     /**
-     * Takes the levels of a member's heartbeat; null if they change nothing. The group's level never falls. A controller
-     * without feature levels drops them from each group that it changes, and this restores them.
+     * Applies the levels of a member's heartbeat; null if they change nothing. The group's level never falls. A
+     * controller without feature levels drops them from each group that it changes, and this restores them.
      */
     static @Nullable GroupState reportLevels(GroupState group, Member member, int featureLevel, int usedLevel) {
         if (member.featureLevel() == featureLevel && usedLevel <= group.featureLevel()) {
@@ -108,7 +108,10 @@ final class Transitions {
                 : group.withMembers(group.members(), group.minInSync());
     }
 
-    /** A group's minimum rises to the configured one only as its set grows, so that sends go on while the set is built. */
+    /**
+     * A group's minimum rises to the configured one only as its set grows, so that sends continue while the set is
+     * built.
+     */
     static int minimum(GroupState group, int setSize, int configured) {
         return Math.min(configured, Math.max(group.minInSync(), setSize));
     }
@@ -130,7 +133,10 @@ final class Transitions {
                 .toList();
     }
 
-    /** Elects a member of the set. Members that are gone leave it, in the given order, only while it stays at the minimum. */
+    /**
+     * Elects a member of the set. Members that are gone leave it, in the given order, only while it stays at the
+     * minimum.
+     */
     static GroupState elect(GroupState group, long id, int minInSync, List<Member> gone) {
         List<Member> dropped = gone.stream()
                 .limit(Math.max(0, group.syncStateSet().size() - minInSync))

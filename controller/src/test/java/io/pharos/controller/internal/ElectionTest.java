@@ -215,7 +215,7 @@ class ElectionTest {
     }
 
     @Test
-    void corruptLogWinsOnlyWhenTheWholeSetWasHeard() {
+    void corruptLogWinsOnlyWhenTheWholeSetHasReported() {
         hear(1, 200, Health.OK, CORRUPT);
         hear(2, 100);
         assertThat(decide(CRASHED)).isNull();

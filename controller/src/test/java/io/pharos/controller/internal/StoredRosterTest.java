@@ -14,7 +14,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads a list of controllers as a log entry, a snapshot and a file of an earlier build have it. Never regenerate them. */
+/**
+ * Reads a list of controllers as a log entry, a snapshot and a file of an earlier build have it. Never regenerate them.
+ */
 class StoredRosterTest {
     private static final Path STORED = Path.of("src/test/resources/roster");
     private static final Roster EXPECTED = new Roster(3, new TreeMap<>(Map.of("n1", "host2:9878", "n3", "host4:9878")));
