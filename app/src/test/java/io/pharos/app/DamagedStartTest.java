@@ -15,63 +15,63 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server process as the user starts and stops it, on a data folder in which files are damaged. */
+/** Starts and stops a server process on a data directory with corrupt files. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
 class DamagedStartTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void damagedFilesAreSetAsideAndSaidAndOlderGoodOnesUsed() throws Exception {
-        Files.writeString(folder.resolve("kvConfig.json"), "{\"configTable\":{\"ns\":{\"k\":");
+    void corruptFilesAreMovedAsideLoggedAndReplacedByOlderGenerations() throws Exception {
+        Files.writeString(directory.resolve("kvConfig.json"), "{\"configTable\":{\"ns\":{\"k\":");
         Files.writeString(
-                folder.resolve("kvConfig.json.gen-7"), sealed("{\"configTable\":{\"ns\":{\"k\":\"older\"}}}"));
-        Files.writeString(folder.resolve("live.gen-2"), "garbage");
-        Files.writeString(folder.resolve("live.gen-1"), sealed("waitSecondsForService=7\n"));
-        Files.writeString(folder.resolve("routes.gen-3"), "");
+                directory.resolve("kvConfig.json.gen-7"), sealed("{\"configTable\":{\"ns\":{\"k\":\"older\"}}}"));
+        Files.writeString(directory.resolve("live.gen-2"), "garbage");
+        Files.writeString(directory.resolve("live.gen-1"), sealed("waitSecondsForService=7\n"));
+        Files.writeString(directory.resolve("routes.gen-3"), "");
 
-        try (ServerProcess server = nameServer("--data", folder.toString())) {
+        try (ServerProcess server = nameServer("--data", directory.toString())) {
             List<String> log = server.untilReady();
 
             assertThat(log)
                     .anySatisfy(line -> assertThat(line)
-                            .contains("kv file corrupt", "kvConfig.json.damaged-1", "used=[" + folder)
+                            .contains("kv file corrupt", "kvConfig.json.damaged-1", "used=[" + directory)
                             .contains("kvConfig.json.gen-7"))
                     .anySatisfy(line ->
                             assertThat(line).contains("live configuration corrupt", "live.damaged-1", "live.gen-1"))
                     .anySatisfy(line -> assertThat(line)
                             .contains("live configuration applied key=[waitSecondsForService] value=[7]"))
-                    .anySatisfy(line -> assertThat(line).contains("warm-start copy corrupt", "routes.damaged-1"));
-            assertThat(folder.resolve("kvConfig.json.damaged-1")).hasContent("{\"configTable\":{\"ns\":{\"k\":");
-            assertThat(folder.resolve("live.damaged-1")).hasContent("garbage");
-            assertThat(folder.resolve("routes.damaged-1")).isEmptyFile();
+                    .anySatisfy(line -> assertThat(line).contains("route snapshot corrupt", "routes.damaged-1"));
+            assertThat(directory.resolve("kvConfig.json.damaged-1")).hasContent("{\"configTable\":{\"ns\":{\"k\":");
+            assertThat(directory.resolve("live.damaged-1")).hasContent("garbage");
+            assertThat(directory.resolve("routes.damaged-1")).isEmptyFile();
             assertThat(server.stop()).isEqualTo(ServerProcess.ENDED_BY_SIGTERM);
             assertThat(server.errors()).isEmpty();
         }
     }
 
     @Test
-    void routesThatCannotBeReadAtAllDoNotStopTheStart() throws Exception {
-        Files.createDirectories(folder.resolve("routes.gen-1").resolve("inside"));
+    void unreadableRouteSnapshotDoesNotFailStartup() throws Exception {
+        Files.createDirectories(directory.resolve("routes.gen-1").resolve("inside"));
 
-        try (ServerProcess server = nameServer("--data", folder.toString())) {
+        try (ServerProcess server = nameServer("--data", directory.toString())) {
             assertThat(server.untilReady())
                     .anySatisfy(line -> assertThat(line)
-                            .contains("warm-start copy unusable", "routes.gen-1", "make it readable or move it away"));
+                            .contains("route snapshot unusable", "routes.gen-1", "make it readable or move it away"));
             assertThat(server.stop()).isEqualTo(ServerProcess.ENDED_BY_SIGTERM);
         }
     }
 
     @Test
-    void aSecondServerOnTheSameFolderEndsWithOneLineAndTheOriginalsCode() throws Exception {
-        try (ServerProcess first = nameServer("--data", folder.toString())) {
+    void secondServerOnTheSameDirectoryFailsWithTheApacheExitCode() throws Exception {
+        try (ServerProcess first = nameServer("--data", directory.toString())) {
             first.untilReady();
-            try (ServerProcess second = nameServer("--data", folder.toString())) {
+            try (ServerProcess second = nameServer("--data", directory.toString())) {
                 assertThat(second.end()).isEqualTo(255);
                 assertThat(second.errors())
-                        .containsExactly("pharos: name server not started: data directory " + folder
+                        .containsExactly("pharos: name server not started: data directory " + directory
                                 + " is in use by another name server; stop it or give another directory with --data");
             }
         }
@@ -83,7 +83,7 @@ class DamagedStartTest {
         return new ServerProcess(arguments);
     }
 
-    /** A generation as the server writes it; the checksum is that of CRC-32C. */
+    /** A file generation as the server writes it, with a CRC-32C checksum. */
     private static String sealed(String content) {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         CRC32C crc = new CRC32C();

@@ -9,22 +9,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Fences as a name server has them: in its data folder, in its routes and in its metrics. */
+/** Connects the fence store to the data directory, the routes and the metrics. */
 final class FenceSetup {
     private static final Duration EXPIRY_PERIOD = Duration.ofSeconds(1);
 
     private FenceSetup() {}
 
     /**
-     * Loads the fences and lets the routes hear of them.
+     * Loads the fences and applies them, and all later changes, to the routes.
      *
      * @param node see {@link FenceStore#open}
-     * @param scheduler may block on the disk; lets expired fences go
+     * @param scheduler removes expired fences; may block on disk I/O
      */
     static FenceStore open(
-            Path folder, String node, Routes routes, NameServerMetrics metrics, Clock clock, Scheduler scheduler)
+            Path directory, String node, Routes routes, NameServerMetrics metrics, Clock clock, Scheduler scheduler)
             throws IOException {
-        FenceStore fences = FenceStore.open(folder, FileOps.system(), clock, node);
+        FenceStore fences = FenceStore.open(directory, FileOps.system(), clock, node);
         metrics.damaged("fences", fences.damage().size());
         metrics.gauge(
                 "pharos_fences", "Fences that hold.", () -> fences.inForce().size());

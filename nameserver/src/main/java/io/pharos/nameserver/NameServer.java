@@ -50,34 +50,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running name server. Several may run in one process, each with a data folder of its own. Thread-safe. */
+/** A running name server. Several can run in one process, each with its own data directory. Thread-safe. */
 public final class NameServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NameServer.class);
     private static final Duration SCAN_PERIOD = Duration.ofMillis(500);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
-    private static final Duration PULSE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PULSE_TIMEOUT = Duration.ofSeconds(2);
     private static final int ROUTE_GENERATIONS = 3;
 
     private final NameServerConfig config;
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final LogLimiter notNotified;
     private final NameServerMetrics metrics;
     private final Vitals vitals;
     private final @Nullable HttpEndpoint http;
     private final EventLoop writer;
     private final EventLoop timer;
-    private final EventLoop copier;
-    private final EventLoop deciding;
+    private final EventLoop snapshotLoop;
+    private final EventLoop fenceLoop;
     private final WorkerLanes decoding;
     private final WorkerPool admin;
     private final WorkerPool watching;
     private final KvStore kv;
     private final OrderTopicFilter orderTopics = new OrderTopicFilter();
-    private final Fellows fellows;
+    private final Fellows peers;
     private final Routes routes;
     private final RouteWatch watch;
-    private final WarmCopy copy;
+    private final WarmCopy snapshot;
     private final OpenConnections connections;
     private final Probes probes;
     private final RemotingClient client;
@@ -85,20 +85,21 @@ public final class NameServer implements AutoCloseable {
     private volatile @Nullable Controller controller;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    private NameServer(NameServerConfig config, DataFolder folder, Threads threads, Clock clock) throws IOException {
+    private NameServer(NameServerConfig config, DataDirectory directory, Threads threads, Clock clock)
+            throws IOException {
         this.config = config;
-        this.folder = folder;
+        this.directory = directory;
         metrics = threads.metrics;
         vitals = threads.vitals;
         http = threads.http;
         writer = threads.writer;
         timer = threads.timer;
-        copier = threads.copier;
-        deciding = threads.deciding;
+        snapshotLoop = threads.snapshotLoop;
+        fenceLoop = threads.fenceLoop;
         client = threads.client;
         notNotified = new LogLimiter(clock, "brokers that were not notified", LOG_PERIOD, LOG_LINES);
-        LogLimiter noise = new LogLimiter(clock, "changes that were not applied", LOG_PERIOD, LOG_LINES);
-        ConfigStore<LiveSettings> settings = config.inForce(FileOps.system(), noise);
+        LogLimiter logLimiter = new LogLimiter(clock, "changes that were not applied", LOG_PERIOD, LOG_LINES);
+        ConfigStore<LiveSettings> settings = config.inForce(FileOps.system(), logLimiter);
         kv = KvStore.open(config.kvFile(), FileOps.system());
         metrics.damaged("kv", kv.damage().size());
         metrics.damaged("config", settings.damage().size());
@@ -109,29 +110,29 @@ public final class NameServer implements AutoCloseable {
         routes = newRoutes(settings.live(), clock);
         follow(settings);
 
-        FenceStore fences = FenceSetup.open(folder.path(), newRun(), routes, metrics, clock, deciding);
-        NameServerAccess access = NameServerAccess.of(config, metrics, clock, deciding);
+        FenceStore fences = FenceSetup.open(directory.path(), newRunId(), routes, metrics, clock, fenceLoop);
+        NameServerAccess access = NameServerAccess.of(config, metrics, clock, fenceLoop);
         OperatorCheck operators = access.operatorCheck(config, client, routes);
-        fellows = FellowSetup.of(config, client, access.fellowCredential(), fences, routes, clock, deciding);
+        peers = PeerSetup.of(config, client, access.peerCredential(), fences, routes, clock, fenceLoop);
         watch = WatchSetup.start(config, routes, clock, timer);
         connections = new OpenConnections(routes::connectionClosed, routes::connectionLost);
         probes = new Probes(connections, Duration.ofMillis(config.get(ServerKeys.LOSS_MILLIS)));
-        copy = newCopy(clock);
-        boolean copying = restore();
+        snapshot = newSnapshot(clock);
+        boolean snapshotsEnabled = restore();
         RequestTable table = NameServerRequestTable.of(
                 new Subjects(
                         routes,
                         kv,
                         settings,
                         watch,
-                        new Fencing(fences, routes, noise),
-                        fellows,
-                        new Explaining(fences, connections, access.rules()),
+                        new Fencing(fences, routes, logLimiter),
+                        peers,
+                        new ServerExplanationSources(fences, connections, access.rules()),
                         access.owners()),
                 new NameServerRequestTable.Pools(decoding::of, admin, watching),
                 metrics,
                 access.rules()::gate,
-                noise,
+                logLimiter,
                 this::lacksQuorum,
                 operators);
         server = RemotingServer.builder(RemotingSetup.of(config), table, clock, timer)
@@ -141,7 +142,7 @@ public final class NameServer implements AutoCloseable {
                 .observer(metrics)
                 .start();
         controller = startController(operators, clock);
-        begin(settings, copying, clock);
+        startTasks(settings, snapshotsEnabled, clock);
     }
 
     /** Applies changes of the settings and of the order configuration to the routes. */
@@ -162,7 +163,7 @@ public final class NameServer implements AutoCloseable {
     private @Nullable Controller startController(OperatorCheck operators, Clock clock) throws IOException {
         try {
             return config.get(NameServerKeys.CONTROLLER)
-                    ? new Controller(config, folder.path().resolve("controller"), metrics, operators, clock)
+                    ? new Controller(config, directory.path().resolve("controller"), metrics, operators, clock)
                     : null;
         } catch (IOException | RuntimeException failure) {
             server.close();
@@ -170,49 +171,49 @@ public final class NameServer implements AutoCloseable {
         }
     }
 
-    /** What goes on by itself, and what may begin now that all is there. */
-    private void begin(ConfigStore<LiveSettings> settings, boolean copying, Clock clock) {
-        showState(copying, clock);
+    /** Starts the periodic tasks, the metrics and the health checks after all components exist. */
+    private void startTasks(ConfigStore<LiveSettings> settings, boolean snapshotsEnabled, Clock clock) {
+        registerStateMetrics(snapshotsEnabled, clock);
         timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
-        FellowSetup.start(settings, fellows, deciding);
+        PeerSetup.start(settings, peers, fenceLoop);
 
-        if (copying) {
-            copier.every(Duration.ofMillis(config.get(NameServerKeys.ROUTE_COPY_MILLIS)), copy::saveIfDue);
+        if (snapshotsEnabled) {
+            snapshotLoop.every(Duration.ofMillis(config.get(NameServerKeys.ROUTE_COPY_MILLIS)), snapshot::saveIfDue);
         }
         vitals.serving(
                 new RouteReadiness(routes),
                 List.of(
-                        new Pulse("the writer of routes", () -> writer.submit(() -> true), PULSE_PATIENCE),
-                        new Pulse("an event loop", server::turn, PULSE_PATIENCE)));
+                        new Pulse("the writer of routes", () -> writer.submit(() -> true), PULSE_TIMEOUT),
+                        new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
     }
 
-    private WarmCopy newCopy(Clock clock) {
+    private WarmCopy newSnapshot(Clock clock) {
         return new WarmCopy(
                 routes,
-                GenerationalFile.sealed(folder.path().resolve("routes"), ROUTE_GENERATIONS, FileOps.system()),
+                GenerationalFile.sealed(directory.path().resolve("routes"), ROUTE_GENERATIONS, FileOps.system()),
                 clock);
     }
 
-    /** Takes over what an earlier run knew. Gives whether copies are made at all. */
+    /** Restores the route snapshot of an earlier run. Returns whether snapshots are enabled. */
     private boolean restore() {
-        boolean copying = config.get(NameServerKeys.ROUTE_COPY);
-        if (copying) {
-            copy.restore(Duration.ofSeconds(config.get(NameServerKeys.RESTORED_SECONDS)));
-            metrics.damaged("routes", copy.damagedFiles());
+        boolean snapshotsEnabled = config.get(NameServerKeys.ROUTE_COPY);
+        if (snapshotsEnabled) {
+            snapshot.restore(Duration.ofSeconds(config.get(NameServerKeys.RESTORED_SECONDS)));
+            metrics.damaged("routes", snapshot.damagedFiles());
         }
-        return copying;
+        return snapshotsEnabled;
     }
 
-    /** Half of the processors, and no more than there is memory for: a wave of large registrations must leave room. */
+    /** Uses half of the processors, capped by the heap so that a burst of large registrations cannot exhaust it. */
     private static int decoders(NameServerConfig config) {
         int half = Runtime.getRuntime().availableProcessors() / 2;
-        int most = Math.min(
+        int max = Math.min(
                 config.whole(NameServerKeys.DEFAULT_THREADS),
                 RouteMemory.registrationsAtATime(Runtime.getRuntime().maxMemory()));
-        return Math.max(1, Math.min(most, half));
+        return Math.max(1, Math.min(max, half));
     }
 
-    private void showState(boolean copying, Clock clock) {
+    private void registerStateMetrics(boolean snapshotsEnabled, Clock clock) {
         metrics.gauge("pharos_connections", "Open connections.", connections::size);
         metrics.gauge("pharos_kv_entries", "Entries of the key-value store.", kv::size);
         StateMetrics.routes(metrics, routes);
@@ -225,56 +226,56 @@ public final class NameServer implements AutoCloseable {
                 clock,
                 Map.of(
                         "kv", config.kvFile(),
-                        "fences", folder.path().resolve("fences.json"),
-                        "routes", folder.path().resolve("routes"),
-                        "config", folder.path().resolve("live")));
-        FellowSetup.show(fellows, metrics);
-        WatchSetup.show(watch, metrics);
-        ProbeSetup.show(probes, routes, metrics);
-        if (copying) {
-            StateMetrics.copy(metrics, copy);
+                        "fences", directory.path().resolve("fences.json"),
+                        "routes", directory.path().resolve("routes"),
+                        "config", directory.path().resolve("live")));
+        PeerSetup.registerMetrics(peers, metrics);
+        WatchSetup.registerMetrics(watch, metrics);
+        ProbeSetup.registerMetrics(probes, routes, metrics);
+        if (snapshotsEnabled) {
+            StateMetrics.copy(metrics, snapshot);
         }
     }
 
     /**
-     * Starts a name server; when this returns it answers.
+     * Starts a name server. It serves requests when this method returns.
      *
-     * @throws IOException when the port, a file or the data folder cannot be used; the message is one line that says
-     *     which and why
+     * @throws IOException if the port, a file or the data directory cannot be used; the one-line message says which and
+     *     why
      */
     public static NameServer start(NameServerConfig config, Clock clock) throws IOException {
         config.remarks().forEach(remark -> LOG.warn("configuration remark=[{}]", remark));
-        DataFolder folder = DataFolder.open(config.dataFolder());
+        DataDirectory directory = DataDirectory.open(config.dataFolder());
         try {
             Threads threads = Threads.start(config, clock);
             try {
-                return new NameServer(config, folder, threads, clock);
+                return new NameServer(config, directory, threads, clock);
             } catch (IOException | RuntimeException failure) {
                 threads.close();
                 throw failure;
             }
         } catch (IOException | RuntimeException failure) {
-            folder.close();
+            directory.close();
             throw failure;
         }
     }
 
-    /** The port that is listened on. */
+    /** The listen port. */
     public int port() {
         return server.port();
     }
 
-    /** The address that is listened on, {@code host:port}. */
+    /** The listen address, {@code host:port}. */
     public String address() {
         return config.get(ServerKeys.BIND_ADDRESS) + ":" + port();
     }
 
-    /** Where metrics and health are shown, {@code http://host:port}; empty when that is switched off. */
+    /** The URL of the metrics and health endpoint, {@code http://host:port}; empty if it is disabled. */
     public Optional<String> metricsUrl() {
         return Optional.ofNullable(http).map(HttpEndpoint::url);
     }
 
-    /** Finishes what was accepted, copies the routes, and lets go of port and folder. Safe to call again. */
+    /** Finishes accepted requests, saves a route snapshot, and releases the port and data directory. Idempotent. */
     @Override
     public void close() {
         if (!closing.compareAndSet(false, true)) {
@@ -286,11 +287,11 @@ public final class NameServer implements AutoCloseable {
             current.close();
         }
         if (config.get(NameServerKeys.ROUTE_COPY)) {
-            copier.execute(copy::saveIfChanged);
+            snapshotLoop.execute(snapshot::saveIfChanged);
         }
-        // Closed before the connections are: their end would empty the routes that the next start restores.
-        copier.close();
-        deciding.close();
+        // Stop snapshots first: closing the connections empties the routes that the next start should restore.
+        snapshotLoop.close();
+        fenceLoop.close();
         if (config.get(ServerKeys.GRACEFUL)) {
             server.stop(Duration.ofSeconds(config.get(ServerKeys.SHUTDOWN_SECONDS)))
                     .join();
@@ -301,17 +302,17 @@ public final class NameServer implements AutoCloseable {
         watching.close();
         client.close();
         writer.close();
-        // To the last there is an answer for those who probe.
+        // Closed last, so that health probes get a response during the whole shutdown.
         Threads.end(http, timer);
         try {
-            folder.close();
+            directory.close();
         } catch (IOException failure) {
-            LOG.warn("releasing the data directory failed folder=[{}]", folder.path(), failure);
+            LOG.warn("releasing the data directory failed folder=[{}]", directory.path(), failure);
         }
         LOG.info("name server stopped");
     }
 
-    /** Ends when routes are answered by the new settings: whoever changed them sees the change. */
+    /** Returns when route responses use the new settings, so that the caller sees its own change. */
     private void configure(LiveSettings live) {
         routes.configure(routeSettings(live)).toCompletableFuture().join();
     }
@@ -324,11 +325,11 @@ public final class NameServer implements AutoCloseable {
                 new Effects(),
                 new FragmentRouteEncoder(),
                 RouteMemory.of(Runtime.getRuntime().maxMemory(), config.get(NameServerKeys.ANSWER_CACHE_BYTES)),
-                newRun());
+                newRunId());
     }
 
-    /** What tells the revisions of this run from those of any other. */
-    private static String newRun() {
+    /** Returns a random id that distinguishes the route revisions of this run from those of other runs. */
+    private static String newRunId() {
         return Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     }
 
@@ -344,15 +345,15 @@ public final class NameServer implements AutoCloseable {
                 ProbeSetup.of(config));
     }
 
-    /** What runs before the rest is there, so that a start that fails can end it. */
+    /** The threads and services that start first, grouped so that a failed startup can close them. */
     private record Threads(
             NameServerMetrics metrics,
             Vitals vitals,
             @Nullable HttpEndpoint http,
             EventLoop writer,
             EventLoop timer,
-            EventLoop copier,
-            EventLoop deciding,
+            EventLoop snapshotLoop,
+            EventLoop fenceLoop,
             RemotingClient client) {
         static Threads start(NameServerConfig config, Clock clock) throws IOException {
             EventLoop timer = new EventLoop("timer");
@@ -379,8 +380,8 @@ public final class NameServer implements AutoCloseable {
 
         void close() {
             client.close();
-            copier.close();
-            deciding.close();
+            snapshotLoop.close();
+            fenceLoop.close();
             writer.close();
             end(http, timer);
         }
@@ -393,30 +394,31 @@ public final class NameServer implements AutoCloseable {
         }
     }
 
-    /** What the route writer asks for; hands over and returns. */
+    /** The side effects that the route writer requests. They never block. */
     private final class Effects implements RouteEffects {
         @Override
         public void minBrokerIdChanged(MinBrokerIdChange change) {
-            NotifyMinBrokerIdChange news = new NotifyMinBrokerIdChange(
+            NotifyMinBrokerIdChange notification = new NotifyMinBrokerIdChange(
                     change.minBrokerId(),
                     null,
                     change.minBrokerAddress(),
                     change.offlineBrokerAddress(),
                     change.haBrokerAddress());
             for (String receiver : change.receivers()) {
-                tell(receiver, news);
+                notifyBroker(receiver, notification);
             }
         }
 
-        private void tell(String receiver, NotifyMinBrokerIdChange news) {
-            CompletableFuture<Void> unused = client.notify(receiver, news).whenComplete((done, failure) -> {
-                if (failure != null && notNotified.allows()) {
-                    LOG.warn(
-                            "broker not notified address=[{}] reason=[{}]",
-                            Quoted.bounded(receiver),
-                            Quoted.bounded(String.valueOf(failure.getMessage())));
-                }
-            });
+        private void notifyBroker(String receiver, NotifyMinBrokerIdChange notification) {
+            CompletableFuture<Void> unused = client.notify(receiver, notification)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null && notNotified.allows()) {
+                            LOG.warn(
+                                    "broker not notified address=[{}] reason=[{}]",
+                                    Quoted.bounded(receiver),
+                                    Quoted.bounded(String.valueOf(failure.getMessage())));
+                        }
+                    });
         }
 
         @Override
@@ -426,12 +428,12 @@ public final class NameServer implements AutoCloseable {
 
         @Override
         public void follow(long connectionId) {
-            probes.follow(connectionId);
+            probes.monitor(connectionId);
         }
 
         @Override
         public void ask(long connectionId) {
-            probes.ask(connectionId, routes::answered);
+            probes.probe(connectionId, routes::answered);
         }
 
         @Override

@@ -21,19 +21,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may send what to a name server, and whose the names of brokers are.
+ * The access control of a name server: who may send which request, and which credential owns a broker name.
  *
- * @param rules of the planes
- * @param owners of brokers' names
- * @param fellowCredential what name servers sign with among themselves at present; null when they do not
+ * @param rules the access rules of each plane
+ * @param owners the owners of broker names
+ * @param peerCredential supplies the current credential that name servers use to sign messages to each other; null if
+ *     they do not sign
  */
 record NameServerAccess(
-        AccessRules rules, Ownership owners, @Nullable Supplier<Credential> fellowCredential) {
+        AccessRules rules, Ownership owners, @Nullable Supplier<Credential> peerCredential) {
 
     /**
-     * Reads the credentials and goes on doing so.
+     * Loads the credentials and keeps reloading them.
      *
-     * @param disk runs what blocks on the disk
+     * @param disk runs tasks that block on disk I/O
      * @throws IOException when the credentials cannot be used
      */
     static NameServerAccess of(NameServerConfig config, NameServerMetrics metrics, Clock clock, Scheduler disk)
@@ -53,7 +54,7 @@ record NameServerAccess(
     OperatorCheck operatorCheck(NameServerConfig config, RemotingClient client, Routes routes) {
         return config.get(ServerKeys.AUTHENTICATION)
                 ? new OperatorCheck(
-                        new RemotingPeers(client, fellowCredential),
+                        new RemotingPeers(client, peerCredential),
                         () -> routes.groups().stream().map(Group::data).toList())
                 : OperatorCheck.NONE;
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** What a name server counts. Thread-safe. */
+/** The metrics of a name server. Thread-safe. */
 final class NameServerMetrics extends ServerMetrics implements RegistrationObserver {
     private final Counter registrations = Counter.builder()
             .name("pharos_registrations_total")

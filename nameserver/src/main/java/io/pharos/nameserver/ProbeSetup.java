@@ -7,7 +7,7 @@ import io.pharos.nameserver.route.Routes;
 import io.pharos.server.config.ServerKeys;
 import java.time.Duration;
 
-/** How the signs of life of brokers are followed, from the configuration to the metrics. */
+/** Configures the liveness probes of brokers and registers their metrics. */
 final class ProbeSetup {
     private ProbeSetup() {}
 
@@ -18,12 +18,12 @@ final class ProbeSetup {
                 Duration.ofSeconds(config.get(NameServerKeys.DISBELIEF_SECONDS)));
     }
 
-    static void show(Probes probes, Routes routes, NameServerMetrics metrics) {
+    static void registerMetrics(Probes probes, Routes routes, NameServerMetrics metrics) {
         metrics.gauge(
                 "pharos_own_network_distrusted",
                 "1 while so many brokers are silent that all routes are kept, else 0.",
                 () -> routes.distrustsItself() ? 1 : 0);
         metrics.counter("pharos_probes_sent_total", "Probes sent to unresponsive brokers.", probes::sent);
-        metrics.counter("pharos_probes_answered_total", "Probe responses received.", probes::answers);
+        metrics.counter("pharos_probes_answered_total", "Probe responses received.", probes::responses);
     }
 }

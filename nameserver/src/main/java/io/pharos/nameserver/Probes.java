@@ -8,66 +8,69 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
-/** Asks brokers for signs of life over the connections that they registered on, and counts. Thread-safe. */
+/** Sends liveness probes to brokers over their registration connections, and counts them. Thread-safe. */
 final class Probes {
-    /** Longer than any broker is believed without a registration, so that a late answer is still known for one. */
-    private static final Duration PATIENCE = Duration.ofHours(1);
+    /** Longer than any broker timeout, so that a late response is still matched to its probe. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofHours(1);
 
     private final OpenConnections connections;
     private final Duration lossWithin;
     private final LongAdder sent = new LongAdder();
-    private final LongAdder answers = new LongAdder();
+    private final LongAdder responses = new LongAdder();
 
     /**
-     * Asks nobody yet.
+     * Creates the prober.
      *
-     * @param lossWithin after which the operating system should give up on a broker's host; zero to leave that to it
+     * @param lossWithin the time after which the operating system should give up on a broker's host; zero for the
+     *     system's default
      */
     Probes(OpenConnections connections, Duration lossWithin) {
         this.connections = connections;
         this.lossWithin = lossWithin;
     }
 
-    /** A broker registered over this connection. */
-    void follow(long connectionId) {
+    /** Enables TCP loss detection on a connection that a broker has registered over. */
+    void monitor(long connectionId) {
         Connection connection = connections.find(connectionId);
         if (connection != null && !lossWithin.isZero()) {
             connection.noticeLossWithin(lossWithin);
         }
     }
 
-    /** When anything came over a connection last, by the monotonic clock; {@code otherwise} when it is gone. */
+    /** Returns the monotonic time of the last data received on a connection, or {@code otherwise} if it is closed. */
     long heardNanos(long connectionId, long otherwise) {
         Connection connection = connections.find(connectionId);
         return connection == null ? otherwise : connection.heardNanos();
     }
 
     /**
-     * Asks for a sign of life.
+     * Sends a probe.
      *
-     * @param onAnswer is given the connection's id when the answer comes, whatever it says; must not block
+     * @param onResponse receives the connection id when a response with any code arrives; must not block
      */
-    void ask(long connectionId, LongConsumer onAnswer) {
+    void probe(long connectionId, LongConsumer onResponse) {
         Connection connection = connections.find(connectionId);
         if (connection == null) {
             return;
         }
         sent.increment();
-        CompletableFuture<Void> unused = connection.call(new Probe(), PATIENCE).handle((answer, failure) -> {
-            // A failure is the end of the connection, which its listeners hear of.
-            if (failure == null) {
-                answers.increment();
-                onAnswer.accept(connectionId);
-            }
-            return null;
-        });
+        CompletableFuture<Void> unused = connection
+                .call(new Probe(), RESPONSE_TIMEOUT)
+                .handle((response, failure) -> {
+                    // A failure means that the connection closed, which is reported to its listeners.
+                    if (failure == null) {
+                        responses.increment();
+                        onResponse.accept(connectionId);
+                    }
+                    return null;
+                });
     }
 
     long sent() {
         return sent.sum();
     }
 
-    long answers() {
-        return answers.sum();
+    long responses() {
+        return responses.sum();
     }
 }

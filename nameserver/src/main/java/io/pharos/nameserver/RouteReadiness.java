@@ -4,7 +4,7 @@ import io.pharos.nameserver.route.Routes;
 import io.pharos.server.http.Check;
 import java.time.Duration;
 
-/** Whether clients and brokers should be sent to a name server that serves. Thread-safe. */
+/** The readiness check: whether a running name server should receive traffic. Thread-safe. */
 final class RouteReadiness implements Check {
     private final Routes routes;
 

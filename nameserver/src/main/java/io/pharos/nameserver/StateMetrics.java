@@ -5,11 +5,11 @@ import io.pharos.nameserver.route.Routes;
 import io.pharos.nameserver.route.WarmCopy;
 import java.util.List;
 
-/** What a name server shows of its state; every number is worked out when it is asked for. */
+/** Registers the metrics of the route state. Each value is computed when it is scraped. */
 final class StateMetrics {
     private StateMetrics() {}
 
-    /** What is in the routes. */
+    /** Registers the metrics of the route table. */
     static void routes(NameServerMetrics metrics, Routes routes) {
         metrics.gauges("pharos_brokers", "Brokers in the routes, by state.", List.of("state"), states -> {
             int restored = routes.restoredBrokerCount();
@@ -36,7 +36,7 @@ final class StateMetrics {
         metrics.gauge("pharos_route_answer_cache_bytes", "Bytes of kept route answers.", routes::keptAnswerBytes);
     }
 
-    /** The copy of the routes on disk. */
+    /** Registers the metrics of the route snapshot. */
     static void copy(NameServerMetrics metrics, WarmCopy copy) {
         metrics.gauge(
                 "pharos_route_copy_age_seconds",

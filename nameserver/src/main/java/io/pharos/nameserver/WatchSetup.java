@@ -9,13 +9,13 @@ import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.nameserver.watch.WatchLimits;
 import java.time.Duration;
 
-/** What the configuration means for route watch, and what it shows. */
+/** Configures route watch and registers its metrics. */
 final class WatchSetup {
     private static final Duration STUCK_PERIOD = Duration.ofSeconds(5);
 
     private WatchSetup() {}
 
-    /** Watch that hears of the changes of these routes. */
+    /** Creates a route watch that listens for changes of these routes. */
     static RouteWatch start(NameServerConfig config, Routes routes, Clock clock, Scheduler scheduler) {
         WatchLimits limits = new WatchLimits(
                 config.whole(NameServerKeys.WATCH_TOPICS),
@@ -31,7 +31,7 @@ final class WatchSetup {
         return watch;
     }
 
-    static void show(RouteWatch watch, NameServerMetrics metrics) {
+    static void registerMetrics(RouteWatch watch, NameServerMetrics metrics) {
         metrics.gauge("pharos_watchers", "Connections that watch routes.", watch::watchers);
         metrics.gauge(
                 "pharos_watch_subscriptions",

@@ -32,11 +32,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may change things, over sockets: an announced address stands for a peer on another host. */
+/** Tests access control over sockets. A PROXY protocol header simulates a peer on another host. */
 class AccessTest {
-    private static final String FROM_AFAR = "PROXY TCP4 192.0.2.7 127.0.0.1 4711 9876\r\n";
-    private static final String FROM_HERE = "PROXY TCP4 127.0.0.1 127.0.0.1 4711 9876\r\n";
-    private static final String FROM_NOBODY = "PROXY UNKNOWN\r\n";
+    private static final String FROM_REMOTE = "PROXY TCP4 192.0.2.7 127.0.0.1 4711 9876\r\n";
+    private static final String FROM_LOOPBACK = "PROXY TCP4 127.0.0.1 127.0.0.1 4711 9876\r\n";
+    private static final String FROM_UNKNOWN = "PROXY UNKNOWN\r\n";
     private static final List<Request> CHANGES = List.of(
             new PutKvConfig("space", "key", "evil"),
             new DeleteKvConfig("space", "key"),
@@ -48,19 +48,19 @@ class AccessTest {
             new LiftFence(null, "a", null, null));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void nothingCanBeChangedFromAnotherHostUnlessItIsListed() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             RevisionTest.register(rig);
             assertThat(rig.call(new PutKvConfig("space", "key", "good")).code()).isZero();
             for (Request change : CHANGES) {
-                Command answer = ask(rig, FROM_AFAR, change);
+                Command response = call(rig, FROM_REMOTE, change);
                 String name = change.spec().name();
-                assertThat(answer.code()).as(name).isEqualTo(ResponseCode.NO_PERMISSION);
-                assertThat(answer.remark())
+                assertThat(response.code()).as(name).isEqualTo(ResponseCode.NO_PERMISSION);
+                assertThat(response.remark())
                         .startsWith(name + " refused: 192.0.2.7:4711 is not among the addresses that may send it "
                                 + "(operatorAllow=127.0.0.0/8;::1)")
                         .contains("add the address to operatorAllow");
@@ -70,11 +70,11 @@ class AccessTest {
                     .isEqualTo("good");
             assertThat(rig.metric("pharos_fences")).isZero();
         }
-        try (NameServerRig rig = new NameServerRig(folder, "operatorAllow", "127.0.0.1;192.0.2.0/24")) {
+        try (NameServerRig rig = new NameServerRig(directory, "operatorAllow", "127.0.0.1;192.0.2.0/24")) {
             rig.start();
             RevisionTest.register(rig);
             for (Request change : CHANGES) {
-                assertThat(ask(rig, FROM_AFAR, change).code())
+                assertThat(call(rig, FROM_REMOTE, change).code())
                         .as(change.spec().name())
                         .isZero();
             }
@@ -82,34 +82,34 @@ class AccessTest {
     }
 
     @Test
-    void aForgedOrHiddenSourceOpensNothing() throws Exception {
-        // The socket's own address is not in the list, whatever is announced.
-        try (NameServerRig rig = new NameServerRig(folder, "operatorAllow", "192.0.2.7")) {
+    void forgedOrHiddenSourceGrantsNoAccess() throws Exception {
+        // The socket's own address is not in the list, whatever the PROXY header says.
+        try (NameServerRig rig = new NameServerRig(directory, "operatorAllow", "192.0.2.7")) {
             rig.start();
             PutKvConfig put = new PutKvConfig("space", "key", "value");
-            assertThat(ask(rig, FROM_AFAR, put).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(call(rig, FROM_REMOTE, put).code()).isEqualTo(ResponseCode.NO_PERMISSION);
         }
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             PutKvConfig put = new PutKvConfig("space", "key", "value");
-            assertThat(ask(rig, FROM_NOBODY, put).code()).isEqualTo(ResponseCode.NO_PERMISSION);
-            assertThat(ask(rig, FROM_HERE, put).code()).isZero();
-            assertThat(ask(rig, "", put).code()).isZero();
+            assertThat(call(rig, FROM_UNKNOWN, put).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(call(rig, FROM_LOOPBACK, put).code()).isZero();
+            assertThat(call(rig, "", put).code()).isZero();
         }
     }
 
     @Test
-    void onlyListedProxiesMayAnnounceForWhomTheySpeak() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "proxyAllow", "10.1.2.3")) {
+    void onlyListedProxiesMaySendProxyHeaders() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory, "proxyAllow", "10.1.2.3")) {
             rig.start();
-            assertThatThrownBy(() -> ask(rig, FROM_AFAR, new GetNamesrvConfig()))
+            assertThatThrownBy(() -> call(rig, FROM_REMOTE, new GetNamesrvConfig()))
                     .isInstanceOf(IOException.class);
-            assertThat(ask(rig, "", new GetNamesrvConfig()).code()).isZero();
+            assertThat(call(rig, "", new GetNamesrvConfig()).code()).isZero();
             assertThat(rig.metric("pharos_connections_refused_total", "reason", "proxy"))
                     .isEqualTo(1);
         }
         assertThatThrownBy(() -> NameServerConfig.reader()
-                        .flags(Map.of("dataDir", folder.toString(), "proxyAllow", "haproxy"))
+                        .flags(Map.of("dataDir", directory.toString(), "proxyAllow", "haproxy"))
                         .build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("proxyAllow: [haproxy] is no address or network");
@@ -117,23 +117,23 @@ class AccessTest {
 
     @Test
     void readingStaysOpenAndCanBeClosed() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
-            assertThat(ask(rig, FROM_AFAR, new GetNamesrvConfig()).code()).isZero();
+            assertThat(call(rig, FROM_REMOTE, new GetNamesrvConfig()).code()).isZero();
         }
-        try (NameServerRig rig = new NameServerRig(folder, "clientAllow", "127.0.0.0/8")) {
+        try (NameServerRig rig = new NameServerRig(directory, "clientAllow", "127.0.0.0/8")) {
             rig.start();
-            assertThat(ask(rig, FROM_AFAR, new GetNamesrvConfig()).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(call(rig, FROM_REMOTE, new GetNamesrvConfig()).code()).isEqualTo(ResponseCode.NO_PERMISSION);
             assertThat(rig.call(new GetNamesrvConfig()).code()).isZero();
         }
     }
 
-    /** The first request on a connection that is allowed opens nothing for the next. */
+    /** An allowed request does not authorize the next request on the same connection. */
     @Test
-    void eachRequestIsJudgedByItself() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void eachRequestIsCheckedSeparately() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
-            try (Socket socket = connect(rig, FROM_AFAR)) {
+            try (Socket socket = connect(rig, FROM_REMOTE)) {
                 assertThat(exchange(socket, new GetNamesrvConfig()).code()).isZero();
                 assertThat(exchange(socket, new PutKvConfig("space", "key", "value"))
                                 .code())
@@ -143,15 +143,15 @@ class AccessTest {
     }
 
     @Test
-    void anEntryThatIsNoAddressEndsTheStart() {
+    void invalidAddressEntryFailsStartup() {
         assertThatThrownBy(() -> NameServerConfig.reader()
-                        .flags(Map.of("dataDir", folder.toString(), "operatorAllow", "10.0.0.0/8;admin-host"))
+                        .flags(Map.of("dataDir", directory.toString(), "operatorAllow", "10.0.0.0/8;admin-host"))
                         .build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("operatorAllow: [admin-host] is no address or network");
     }
 
-    private static Command ask(NameServerRig rig, String header, Request request) throws Exception {
+    private static Command call(NameServerRig rig, String header, Request request) throws Exception {
         try (Socket socket = connect(rig, header)) {
             return exchange(socket, request);
         }

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What an operator changes leaves one line: what, from where, before, after. */
+/** Each operator change writes one audit line with the subject, the source, and the old and new values. */
 class AuditTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Logger trail = (Logger) LoggerFactory.getLogger("audit");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -45,8 +45,8 @@ class AuditTest {
     }
 
     @Test
-    void everyChangeLeavesOneLineAndWhatChangesNothingNone() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void logsOneLinePerEffectiveChange() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             RevisionTest.register(rig);
             List<Request> requests = List.of(

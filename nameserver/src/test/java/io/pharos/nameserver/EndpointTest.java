@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a whole name server answers over HTTP in each state of its life. */
+/** Tests the HTTP endpoints of a name server in each lifecycle state. */
 @Timeout(180)
 class EndpointTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aServerThatStartsIsHealthyAndNotReady() throws Exception {
@@ -59,8 +59,8 @@ class EndpointTest {
     }
 
     @Test
-    void aServerThatAnswersIsHealthyAndReadyAndShowsWhatItCounts() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void runningServerIsHealthyReadyAndServesMetrics() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             String url = rig.start().metricsUrl().orElseThrow();
             rig.call(new GetRouteInfo("nobody", true, false, null));
 
@@ -74,9 +74,9 @@ class EndpointTest {
     }
 
     @Test
-    void aServerThatWithholdsItsAnswersSaysForHowLong() throws Exception {
+    void readinessReportsTheRemainingServiceWait() throws Exception {
         try (NameServerRig rig =
-                new NameServerRig(folder, "needWaitForService", "true", "waitSecondsForService", "3600")) {
+                new NameServerRig(directory, "needWaitForService", "true", "waitSecondsForService", "3600")) {
             String url = rig.start().metricsUrl().orElseThrow();
 
             HttpResponse<String> ready = get(url, "/readyz");
@@ -89,9 +89,9 @@ class EndpointTest {
     }
 
     @Test
-    void aServerThatStopsSaysSoUntilAllElseIsClosed() throws Exception {
+    void stoppingServerIsNotReadyButHealthyUntilClosed() throws Exception {
         try (NameServerRig rig =
-                new NameServerRig(folder, "enableShutdownGracefully", "true", "shutdownWaitTimeSeconds", "5")) {
+                new NameServerRig(directory, "enableShutdownGracefully", "true", "shutdownWaitTimeSeconds", "5")) {
             String url = rig.start().metricsUrl().orElseThrow();
             int port = rig.server().port();
             CompletableFuture<Void> stop = CompletableFuture.runAsync(rig.server()::close);
@@ -107,16 +107,16 @@ class EndpointTest {
 
     @Test
     void itCanBeSwitchedOff() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "metricsPort", "-1")) {
+        try (NameServerRig rig = new NameServerRig(directory, "metricsPort", "-1")) {
             assertThat(rig.start().metricsUrl()).isEmpty();
         }
     }
 
     @Test
-    void aTakenPortEndsTheStartWithTheRemedyAndLeavesNothingBehind() throws Exception {
+    void metricsPortInUseFailsStartupCleanly() throws Exception {
         ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress());
         String port = Integer.toString(other.getLocalPort());
-        try (NameServerRig rig = new NameServerRig(folder, "metricsPort", port)) {
+        try (NameServerRig rig = new NameServerRig(directory, "metricsPort", port)) {
             assertThatThrownBy(rig::start)
                     .isInstanceOf(IOException.class)
                     .hasMessage("cannot listen on 127.0.0.1:" + port + ": address in use; stop the other process or"

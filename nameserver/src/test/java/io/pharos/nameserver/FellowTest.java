@@ -17,47 +17,49 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole name servers that exchange what their operators decided. */
+/** Tests name servers that exchange fence decisions. */
 class FellowTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aDecisionReachesAFellowThatWasDownAndTheLastOneHoldsEverywhere() throws Exception {
+    void decisionReachesAPeerThatWasDownAndTheLatestWins() throws Exception {
         int[] ports = {TestPorts.reserve(), TestPorts.reserve()};
         try (NameServerRig one = rig("one", ports[0], ports);
                 NameServerRig two = rig("two", ports[1], ports)) {
             one.start();
             RevisionTest.register(one);
             assertThat(one.call(new WipeWritePermission("a")).code()).isZero();
-            assertThat(permission(one)).as("an absent fellow delays no answer").isEqualTo(4);
+            assertThat(permission(one))
+                    .as("an unreachable peer delays no response")
+                    .isEqualTo(4);
 
             two.start();
             RevisionTest.register(two);
-            await().atMost(PATIENCE).until(() -> permission(two) == 4);
+            await().atMost(TIMEOUT).until(() -> permission(two) == 4);
 
             assertThat(two.call(new AddWritePermission("a")).code()).isZero();
             assertThat(permission(two)).isEqualTo(6);
-            await().atMost(PATIENCE).until(() -> permission(one) == 6);
+            await().atMost(TIMEOUT).until(() -> permission(one) == 6);
 
             assertThat(one.call(new SetFence(null, null, "orders", "move", null))
                             .code())
                     .isZero();
-            await().atMost(PATIENCE).until(() -> permission(two) == 4);
+            await().atMost(TIMEOUT).until(() -> permission(two) == 4);
             two.restart();
             assertThat(permission(two)).as("learned ones are on disk too").isEqualTo(4);
             assertThat(two.call(new LiftFence(null, null, "orders", null)).code())
                     .isZero();
-            await().atMost(PATIENCE).until(() -> permission(one) == 6);
+            await().atMost(TIMEOUT).until(() -> permission(one) == 6);
             assertThat(one.metric("pharos_fellow_malformed_total")).isZero();
         }
     }
 
     @Test
-    void aDecisionTravelsOnThroughFellows() throws Exception {
-        try (NameServerRig first = new NameServerRig(folder.resolve("1"))) {
+    void decisionPropagatesThroughPeers() throws Exception {
+        try (NameServerRig first = new NameServerRig(directory.resolve("1"))) {
             first.start();
             try (NameServerRig second = follower("2", first)) {
                 second.start();
@@ -67,7 +69,7 @@ class FellowTest {
                     RevisionTest.register(third);
                     first.call(new WipeWritePermission("a"));
 
-                    await().atMost(PATIENCE).until(() -> permission(third) == 4);
+                    await().atMost(TIMEOUT).until(() -> permission(third) == 4);
                     assertThat(second.metric("pharos_fences_learned_total")).isEqualTo(1);
                     assertThat(second.metric("pharos_fellow_up")).isEqualTo(1);
                 }
@@ -76,7 +78,7 @@ class FellowTest {
     }
 
     @Test
-    void brokersThatOneAloneSeesAreReportedByBoth() throws Exception {
+    void divergentBrokersAreReportedByBothPeers() throws Exception {
         int[] ports = {TestPorts.reserve(), TestPorts.reserve()};
         try (NameServerRig one = rig("one", ports[0], ports);
                 NameServerRig two = rig("two", ports[1], ports)) {
@@ -84,21 +86,21 @@ class FellowTest {
             two.start();
             RevisionTest.register(one);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(entry(one, ports[1]).missingThere())
                             .singleElement()
                             .satisfies(broker -> assertThat(broker.shown()).isEqualTo("c/a/0@a:1")));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(entry(two, ports[0]).missingHere()).hasSize(1));
             assertThat(entry(one, ports[0]).state()).isEqualTo("itself");
             assertThat(one.scrape().all("pharos_fellow_up"))
                     .as("none of itself")
                     .singleElement()
-                    .satisfies(fellow -> assertThat(fellow.value()).isEqualTo(1));
+                    .satisfies(peer -> assertThat(peer.value()).isEqualTo(1));
 
             RevisionTest.register(two);
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(entry(one, ports[1]).missingThere()).isEmpty();
                 assertThat(entry(two, ports[0]).missingHere()).isEmpty();
             });
@@ -106,12 +108,13 @@ class FellowTest {
     }
 
     private NameServerRig follower(String name, NameServerRig of) throws Exception {
-        return new NameServerRig(folder.resolve(name), "peers", of.server().address(), "peerPollIntervalMillis", "100");
+        return new NameServerRig(
+                directory.resolve(name), "peers", of.server().address(), "peerPollIntervalMillis", "100");
     }
 
     private NameServerRig rig(String name, int port, int[] all) throws Exception {
         return new NameServerRig(
-                folder.resolve(name),
+                directory.resolve(name),
                 "listenPort",
                 Integer.toString(port),
                 "peers",
@@ -122,7 +125,7 @@ class FellowTest {
 
     private static FellowReport.Entry entry(NameServerRig rig, int port) throws Exception {
         return FellowReport.decode(rig.call(new GetDivergence()).body()).fellows().stream()
-                .filter(fellow -> fellow.address().endsWith(":" + port))
+                .filter(peer -> peer.address().endsWith(":" + port))
                 .findFirst()
                 .orElseThrow();
     }

@@ -18,14 +18,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fences of a whole name server, through restarts. */
+/** Tests the fences of a name server across restarts. */
 class FenceTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aStopWriteHoldsThroughARestartForRestoredRoutesAndTheBrokersReturn() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             RevisionTest.register(rig);
             assertThat(rig.call(new WipeWritePermission("a")).code()).isZero();
@@ -45,7 +45,7 @@ class FenceTest {
 
     @Test
     void aFenceOfATopicHoldsThroughARestartAndIsLiftedAfterIt() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             RevisionTest.register(rig);
             assertThat(rig.call(new SetFence(null, null, "orders", "move", null))
@@ -64,14 +64,14 @@ class FenceTest {
     }
 
     @Test
-    void aDamagedFileIsToldAndTheGenerationBeforeIsUsed() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void corruptFileIsReportedAndThePreviousGenerationIsUsed() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             RevisionTest.register(rig);
             rig.call(new WipeWritePermission("a"));
             rig.call(new SetFence(null, null, "orders", "move", null));
             rig.server().close();
-            Files.writeString(folder.resolve("fences.json.gen-2"), "{", StandardCharsets.UTF_8);
+            Files.writeString(directory.resolve("fences.json.gen-2"), "{", StandardCharsets.UTF_8);
 
             rig.start();
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stop of a whole name server while peers ask it. */
+/** Tests the shutdown of a name server while peers send requests. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
 class GracefulStopTest {
@@ -43,22 +43,22 @@ class GracefulStopTest {
     private static final GetRouteInfo ROUTE = new GetRouteInfo("nobody", true, false, null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void duringTheGraceNewRequestsAreTurnedAwayAndOlderPeersServed() throws Exception {
+    void gracePeriodRejectsNewRequestsButServesOlderPeers() throws Exception {
         try (NameServerRig rig = graceful(5);
                 Peer newer = new Peer(rig.server().port());
                 Peer older = new Peer(rig.server().port())) {
-            assertThat(newer.ask(Command.VERSION, ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
-            assertThat(older.ask(LAST_VERSION_WITHOUT_GO_AWAY, ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
+            assertThat(newer.call(Command.VERSION, ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
+            assertThat(older.call(LAST_VERSION_WITHOUT_GO_AWAY, ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
             CompletableFuture<Void> stop = CompletableFuture.runAsync(rig.server()::close);
             awaitGoAway(newer);
 
-            Command turnedAway = newer.ask(Command.VERSION, new PutKvConfig("ns", "k", "v"));
+            Command turnedAway = newer.call(Command.VERSION, new PutKvConfig("ns", "k", "v"));
             assertThat(turnedAway.code()).isEqualTo(GO_AWAY);
             assertThat(turnedAway.remark()).isEqualTo("please go away");
-            assertThat(older.ask(LAST_VERSION_WITHOUT_GO_AWAY, new PutKvConfig("ns", "old", "v"))
+            assertThat(older.call(LAST_VERSION_WITHOUT_GO_AWAY, new PutKvConfig("ns", "old", "v"))
                             .code())
                     .isEqualTo(SUCCESS);
             assertThat(rig.metric("rocketmq_rpc_latency_milliseconds_count")).isGreaterThanOrEqualTo(5);
@@ -74,7 +74,7 @@ class GracefulStopTest {
     }
 
     @Test
-    void ourOwnClientHearsGoAwayAndNobodyElseGetsIn() throws Exception {
+    void pharosClientGetsGoAwayAndNewConnectionsAreRefused() throws Exception {
         try (NameServerRig rig = graceful(5)) {
             int port = rig.server().port();
             assertThat(rig.call(ROUTE).code()).isEqualTo(TOPIC_NOT_EXIST);
@@ -87,7 +87,7 @@ class GracefulStopTest {
     }
 
     @Test
-    void whatWasAcceptedBeforeTheStopIsDoneAndAnswered() throws Exception {
+    void requestsAcceptedBeforeShutdownAreCompleted() throws Exception {
         int puts = 40;
         try (NameServerRig rig = graceful(1);
                 Peer peer = new Peer(rig.server().port())) {
@@ -95,8 +95,8 @@ class GracefulStopTest {
             for (int i = 0; i < puts; i++) {
                 accepted.add(peer.send(Command.VERSION, new PutKvConfig("ns", "k" + i, "v")));
             }
-            // Frames of a connection are taken in their order, and a route is answered as soon as it is taken: its
-            // answer shows that all puts were accepted, most of which still wait for the disk.
+            // A connection's frames are accepted in order, and a route query is served immediately. Its response
+            // therefore shows that all puts were accepted, although most still wait for the disk.
             int last = peer.send(Command.VERSION, ROUTE);
             assertThat(peer.await(last).code()).isEqualTo(TOPIC_NOT_EXIST);
             CompletableFuture<Void> stop = CompletableFuture.runAsync(rig.server()::close);
@@ -114,8 +114,8 @@ class GracefulStopTest {
     }
 
     @Test
-    void withoutGraceWhatWasAcceptedIsAnsweredToo() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void acceptedRequestsAreCompletedWithoutAGracePeriod() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             try (Peer peer = new Peer(rig.server().port())) {
                 int put = peer.send(Command.VERSION, new PutKvConfig("ns", "k", "v"));
@@ -133,7 +133,7 @@ class GracefulStopTest {
 
     private NameServerRig graceful(int seconds) throws Exception {
         NameServerRig rig = new NameServerRig(
-                folder, "enableShutdownGracefully", "true", "shutdownWaitTimeSeconds", Integer.toString(seconds));
+                directory, "enableShutdownGracefully", "true", "shutdownWaitTimeSeconds", Integer.toString(seconds));
         rig.start();
         return rig;
     }
@@ -141,7 +141,7 @@ class GracefulStopTest {
     private static void awaitGoAway(Peer peer) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> peer.ask(Command.VERSION, ROUTE).code() == GO_AWAY);
+                .until(() -> peer.call(Command.VERSION, ROUTE).code() == GO_AWAY);
     }
 
     private static boolean isRefused(int port) throws IOException {
@@ -157,7 +157,7 @@ class GracefulStopTest {
     private static final class Peer implements AutoCloseable {
         private final Socket socket;
         private final DataInputStream in;
-        private final Map<Integer, Command> answers = new HashMap<>();
+        private final Map<Integer, Command> responses = new HashMap<>();
         private int opaque;
 
         Peer(int port) throws IOException {
@@ -167,7 +167,7 @@ class GracefulStopTest {
             in = new DataInputStream(socket.getInputStream());
         }
 
-        Command ask(int version, Request request) throws Exception {
+        Command call(int version, Request request) throws Exception {
             return await(send(version, request));
         }
 
@@ -180,26 +180,26 @@ class GracefulStopTest {
         }
 
         Command await(int wanted) throws Exception {
-            Command answer = answers.remove(wanted);
-            while (answer == null) {
+            Command response = responses.remove(wanted);
+            while (response == null) {
                 byte[] frame = new byte[in.readInt()];
                 in.readFully(frame);
                 Command next = FrameCodec.decode(ByteBuffer.wrap(frame));
                 if (next.opaque() == wanted) {
-                    answer = next;
+                    response = next;
                 } else {
-                    answers.put(next.opaque(), next);
+                    responses.put(next.opaque(), next);
                 }
             }
-            return answer;
+            return response;
         }
 
-        /** Nothing more comes than the frame on which stock clients end the connection. */
+        /** Expects only the frame that makes Apache RocketMQ clients close the connection. */
         void awaitEnd() throws IOException {
             assertThat(in.readAllBytes()).containsExactly(0, 0, 0, 4, 0, 0, 5, 0xdc);
         }
 
-        /** The server waits for its peers to close, so that no answer is lost under way. */
+        /** The server waits for its peers to close, so that no response is lost in transit. */
         void hangUp() throws IOException {
             socket.close();
         }

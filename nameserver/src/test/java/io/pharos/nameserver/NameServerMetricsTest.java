@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NameServerMetricsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whatWasRestoredIsShownUntilItsBrokersAreBack() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void restoredBrokersAreReportedUntilTheyRegister() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(rig.call(broker()).code()).isZero();
             assertThat(rig.metric("pharos_brokers", "state", "restored")).isZero();
@@ -40,8 +40,8 @@ class NameServerMetricsTest {
     }
 
     @Test
-    void keptRouteAnswersAreShownInBytes() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void responseCacheSizeIsReportedInBytes() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             rig.call(broker());
             assertThat(rig.metric("pharos_route_answer_cache_bytes")).isZero();
@@ -54,8 +54,8 @@ class NameServerMetricsTest {
     }
 
     @Test
-    void withoutACopyThereIsNothingToShowOfIt() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "routeCopyEnable", "false")) {
+    void snapshotMetricsAreAbsentWhenSnapshotsAreDisabled() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory, "routeCopyEnable", "false")) {
             rig.start();
 
             assertThat(rig.metric("pharos_brokers", "state", "restored")).isZero();
@@ -64,11 +64,11 @@ class NameServerMetricsTest {
     }
 
     @Test
-    void damagedFilesAreCountedByTheStartThatMetThem() throws Exception {
-        Files.writeString(folder.resolve("kvConfig.json"), "{");
-        Files.writeString(folder.resolve("live.gen-1"), "garbage");
-        Files.writeString(folder.resolve("routes.gen-1"), "garbage");
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void corruptFilesAreCountedByTheStartupThatFindsThem() throws Exception {
+        Files.writeString(directory.resolve("kvConfig.json"), "{");
+        Files.writeString(directory.resolve("live.gen-1"), "garbage");
+        Files.writeString(directory.resolve("routes.gen-1"), "garbage");
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(rig.metric("pharos_damaged_files_total")).isEqualTo(3);
             rig.restart();

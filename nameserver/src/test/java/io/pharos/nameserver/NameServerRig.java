@@ -16,21 +16,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A whole name server on loopback with its data in a folder, which can be restarted, and a client. */
+/** A restartable name server on loopback with its own data directory, and a client. */
 final class NameServerRig implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final EventLoop timer = new EventLoop("test");
     private final RemotingClient client;
     private final Map<String, String> settings = new HashMap<>();
     private @Nullable NameServer server;
 
-    NameServerRig(Path folder, String... keysAndValues) throws IOException {
+    NameServerRig(Path directory, String... keysAndValues) throws IOException {
         client = new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer);
         settings.put("bindAddress", "127.0.0.1");
         settings.put("listenPort", "0");
         settings.put("metricsPort", "0");
-        settings.put("dataDir", folder.toString());
+        settings.put("dataDir", directory.toString());
         for (int i = 0; i < keysAndValues.length; i += 2) {
             settings.put(keysAndValues[i], keysAndValues[i + 1]);
         }
@@ -56,24 +56,24 @@ final class NameServerRig implements AutoCloseable {
     }
 
     Command call(Request request) throws Exception {
-        return send(request).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return send(request).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     CompletableFuture<Command> send(Request request) {
-        return client.call(server().address(), request, PATIENCE);
+        return client.call(server().address(), request, TIMEOUT);
     }
 
-    /** Ends the connection that calls went over, and with it the brokers that registered by them. */
+    /** Closes the client's connection, which removes the brokers that registered over it. */
     void closeClient() {
         client.close();
     }
 
-    /** The sum of a metric's values that have all of these labels, name before value; -1 when there is none. */
+    /** Sums the samples of a metric that have all these labels (name, value pairs); -1 if there is none. */
     double metric(String name, String... labels) throws Exception {
         return scrape().sum(name, labels);
     }
 
-    /** What the server shows now over HTTP. */
+    /** Scrapes the server's metrics over HTTP. */
     Scrape scrape() throws Exception {
         return Scrape.of(server().metricsUrl().orElseThrow());
     }

@@ -18,28 +18,28 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole name server behind a real socket. */
+/** Tests a complete name server over a real socket. */
 class NameServerSmokeTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void everyRequestOfTheProtocolHasAHandler() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             List<RequestSpec<?>> all = new ArrayList<>(NameServerRequests.ALL);
             all.addAll(ExtensionRequests.ALL);
             for (RequestSpec<?> spec : all) {
-                Command answer = rig.call(new Bare(spec));
+                Command response = rig.call(new Bare(spec));
 
-                assertThat(answer.code()).as(spec.name()).isNotEqualTo(3);
+                assertThat(response.code()).as(spec.name()).isNotEqualTo(3);
             }
         }
     }
 
     @Test
     void aValueSurvivesARestart() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(rig.call(new PutKvConfig("ns", "k", "v")).code()).isZero();
             rig.restart();
@@ -51,10 +51,10 @@ class NameServerSmokeTest {
     }
 
     @Test
-    void twoServersLiveInOneProcessButNotInOneFolder() throws Exception {
-        try (NameServerRig first = new NameServerRig(folder.resolve("a"));
-                NameServerRig second = new NameServerRig(folder.resolve("b"));
-                NameServerRig intruder = new NameServerRig(folder.resolve("a"))) {
+    void twoServersShareAProcessButNotADirectory() throws Exception {
+        try (NameServerRig first = new NameServerRig(directory.resolve("a"));
+                NameServerRig second = new NameServerRig(directory.resolve("b"));
+                NameServerRig intruder = new NameServerRig(directory.resolve("a"))) {
             assertThat(first.start().port()).isNotEqualTo(second.start().port());
             assertThatThrownBy(intruder::start)
                     .isInstanceOf(IOException.class)

@@ -41,44 +41,44 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the news of a group's smallest id (905) reach a broker, with TLS and without. */
+/** Tests that NOTIFY_MIN_BROKER_ID_CHANGE (905) reaches a broker, with and without TLS. */
 class NotificationTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void plainBrokersHearOfItWithoutTls() throws Exception {
+    void plainBrokersAreNotifiedWithoutTls() throws Exception {
         try (Broker broker = new Broker(TlsConfig.of(TlsMode.DISABLED))) {
-            assertThat(broker.hearsFrom(Map.of())).isTrue();
+            assertThat(broker.isNotifiedBy(Map.of())).isTrue();
         }
     }
 
     @Test
-    void tlsBrokersHearOfItWhenTlsIsEnabled() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "broker");
+    void tlsBrokersAreNotifiedWhenTlsIsEnabled() throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory, "broker");
         try (Broker broker = new Broker(enforcing(certificate))) {
-            assertThat(broker.hearsFrom(Map.of("tls.enable", "true"))).isTrue();
+            assertThat(broker.isNotifiedBy(Map.of("tls.enable", "true"))).isTrue();
         }
     }
 
     @Test
     void anEnforcingNameServerSpeaksTlsToBrokersToo() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "broker");
+        TestCertificate certificate = TestCertificate.create(directory, "broker");
         Map<String, String> settings = Map.of(
                 "tls.server.mode", "enforcing",
                 "tls.server.certPath", certificate.certificate().toString(),
                 "tls.server.keyPath", certificate.key().toString());
         try (Broker broker = new Broker(enforcing(certificate))) {
-            assertThat(broker.hearsFrom(settings)).isTrue();
+            assertThat(broker.isNotifiedBy(settings)).isTrue();
         }
     }
 
     @Test
-    void bothSidesMayAskForATrustedCertificateNamedInTheTlsFile() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "broker");
-        TestCertificate own = TestCertificate.create(folder, "nameserver");
+    void mutualTlsIsConfiguredByTheTlsFile() throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory, "broker");
+        TestCertificate own = TestCertificate.create(directory, "nameserver");
         TlsConfig demanding = new TlsConfig(
                 TlsMode.ENFORCING,
                 certificate.certificate(),
@@ -89,7 +89,7 @@ class NotificationTest {
                 List.of("TLSv1.2"),
                 List.of());
         Path file = Files.writeString(
-                folder.resolve("tls.properties"),
+                directory.resolve("tls.properties"),
                 String.join(
                         "\n",
                         "tls.client.authServer=true",
@@ -99,15 +99,15 @@ class NotificationTest {
                         "tls.client.keyPassword=secret",
                         "tls.protocols=TLSv1.2"));
         try (Broker broker = new Broker(demanding)) {
-            assertThat(broker.hearsFrom(Map.of("tls.enable", "true", "tls.config.file", file.toString())))
+            assertThat(broker.isNotifiedBy(Map.of("tls.enable", "true", "tls.config.file", file.toString())))
                     .isTrue();
         }
     }
 
     @Test
-    void aBrokerThatIsNotTrustedHearsNothing() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder, "broker");
-        TestCertificate other = TestCertificate.create(folder, "other");
+    void untrustedBrokerIsNotNotified() throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory, "broker");
+        TestCertificate other = TestCertificate.create(directory, "other");
         Map<String, String> settings = Map.of(
                 "tls.enable",
                 "true",
@@ -116,12 +116,12 @@ class NotificationTest {
                 "tls.client.trustCertPath",
                 other.certificate().toString());
         try (Broker broker = new Broker(enforcing(certificate))) {
-            assertThat(broker.hearsFrom(settings)).isFalse();
+            assertThat(broker.isNotifiedBy(settings)).isFalse();
         }
     }
 
     @Test
-    void brokersThatCannotBeToldAreToldOfAFewTimes() throws Exception {
+    void failedNotificationLogsAreRateLimited() throws Exception {
         EventLoop timer = new EventLoop("test");
         try (LogLines lines = new LogLines(NameServer.class.getName())) {
             try (NameServer nameServer = new NameServerConfigs().start(Map.of());
@@ -143,7 +143,7 @@ class NotificationTest {
     }
 
     @Test
-    void unusableFilesEndTheStartInOneLine() {
+    void unusableTlsFilesFailStartupWithOneLine() {
         NameServerConfigs configs = new NameServerConfigs();
         assertThatThrownBy(
                         () -> configs.start(Map.of("tls.enable", "true", "tls.client.certPath", "/nowhere/client.pem"))
@@ -168,8 +168,8 @@ class NotificationTest {
                 0,
                 null,
                 ByteBuffer.wrap(RegistrationCodec.encodePlain(topics, 0)));
-        assertThat(client.call(nameServer.address(), request, PATIENCE)
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        assertThat(client.call(nameServer.address(), request, TIMEOUT)
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .code())
                 .isZero();
     }
@@ -178,7 +178,7 @@ class NotificationTest {
         return TlsConfig.of(TlsMode.ENFORCING, certificate.certificate(), certificate.key());
     }
 
-    /** Starts name servers in the test's folder. */
+    /** Starts name servers in the test's directory. */
     private final class NameServerConfigs {
         NameServer start(Map<String, String> tls) throws Exception {
             Map<String, String> flags = new HashMap<>(Map.of(
@@ -189,7 +189,7 @@ class NotificationTest {
                     "notifyMinBrokerIdChanged",
                     "true",
                     "dataDir",
-                    folder.resolve("data").toString()));
+                    directory.resolve("data").toString()));
             Map<String, String> properties = new HashMap<>(Map.of("tls.config.file", ""));
             properties.putAll(tls);
             NameServerConfig config = NameServerConfig.reader()
@@ -202,7 +202,7 @@ class NotificationTest {
 
     /** The listening side of a slave. */
     private final class Broker implements AutoCloseable {
-        private final BlockingQueue<Boolean> news = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Boolean> notifications = new LinkedBlockingQueue<>();
         private final EventLoop timer = new EventLoop("broker-timer");
         private final RemotingServer server;
 
@@ -214,7 +214,7 @@ class NotificationTest {
                     .build();
             RequestTable table = RequestTable.builder()
                     .onEventLoop(NotifyMinBrokerIdChange.SPEC, Handler.answering((change, exchange) -> {
-                        news.add(Long.valueOf(0).equals(change.minBrokerId()));
+                        notifications.add(Long.valueOf(0).equals(change.minBrokerId()));
                         return Reply.OK;
                     }))
                     .build();
@@ -222,14 +222,14 @@ class NotificationTest {
                     .observer(new RemotingObserver() {
                         @Override
                         public void disconnected(CloseCause cause) {
-                            news.add(false);
+                            notifications.add(false);
                         }
                     })
                     .start();
         }
 
-        /** Registers it as a slave and then a master, and waits for what comes of the news. */
-        boolean hearsFrom(Map<String, String> settings) throws Exception {
+        /** Registers this broker as a slave, then registers a master, and returns whether the notification arrives. */
+        boolean isNotifiedBy(Map<String, String> settings) throws Exception {
             boolean secure = settings.containsKey("tls.server.mode");
             RemotingClientConfig config = secure
                     ? RemotingClientConfig.DEFAULT.withTls(TlsClientConfig.trustingAnybody())
@@ -238,9 +238,11 @@ class NotificationTest {
                     RemotingClient client = new RemotingClient("test", config, Clock.system(), timer)) {
                 register(client, nameServer, "group", 1, "127.0.0.1:" + server.port());
                 register(client, nameServer, "group", 0, "127.0.0.1:1");
-                Boolean heard = news.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-                assertThat(heard).as("neither news nor a failed connection").isNotNull();
-                return heard;
+                Boolean received = notifications.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                assertThat(received)
+                        .as("neither a notification nor a failed connection")
+                        .isNotNull();
+                return received;
             }
         }
 

@@ -14,30 +14,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That the keys reach the transport and what they do is shown; the rules themselves are tested there. */
+/** Tests that the limit keys reach the transport and appear in metrics. The transport's tests cover the limits. */
 @Timeout(180)
 class PeerLimitTest {
     private static final int REQUESTS = 50;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whoAsksTooOftenIsToldWhichKeyToRaiseAndIsCounted() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "maxRequestsPerSecondPerPeer", "2")) {
+    void requestRateLimitNamesItsKeyAndIsCounted() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory, "maxRequestsPerSecondPerPeer", "2")) {
             rig.start();
-            List<CompletableFuture<Command>> asked = new ArrayList<>();
+            List<CompletableFuture<Command>> responses = new ArrayList<>();
             for (int i = 0; i < REQUESTS; i++) {
-                asked.add(rig.send(new GetKvConfig("space", "key")));
+                responses.add(rig.send(new GetKvConfig("space", "key")));
             }
-            List<Command> refused = asked.stream()
+            List<Command> refused = responses.stream()
                     .map(CompletableFuture::join)
-                    .filter(answer -> answer.code() == ResponseCode.SYSTEM_BUSY)
+                    .filter(response -> response.code() == ResponseCode.SYSTEM_BUSY)
                     .toList();
 
             assertThat(refused)
                     .hasSizeGreaterThan(REQUESTS / 2)
-                    .allSatisfy(answer -> assertThat(answer.remark())
+                    .allSatisfy(response -> assertThat(response.remark())
                             .contains("more than 2 in a second", "raise maxRequestsPerSecondPerPeer"));
             assertThat(rig.metric("pharos_requests_limited_total")).isEqualTo(refused.size());
             assertThat(rig.metric("pharos_reads_held_up_total")).isZero();
@@ -45,8 +45,8 @@ class PeerLimitTest {
     }
 
     @Test
-    void whoSendsTooMuchIsReadMoreSlowlyAndLosesNothing() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "maxBytesPerSecondPerPeer", "65536")) {
+    void byteRateLimitThrottlesReadsWithoutLoss() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory, "maxBytesPerSecondPerPeer", "65536")) {
             rig.start();
             List<CompletableFuture<Command>> sent = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
@@ -54,21 +54,21 @@ class PeerLimitTest {
             }
 
             assertThat(sent)
-                    .allSatisfy(answer -> assertThat(answer.join().code()).isEqualTo(ResponseCode.SUCCESS));
+                    .allSatisfy(response -> assertThat(response.join().code()).isEqualTo(ResponseCode.SUCCESS));
             assertThat(rig.metric("pharos_reads_held_up_total")).isPositive();
             assertThat(rig.metric("pharos_requests_limited_total")).isZero();
         }
     }
 
     @Test
-    void byDefaultNobodyIsLimited() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void peersAreUnlimitedByDefault() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
-            List<CompletableFuture<Command>> asked = new ArrayList<>();
+            List<CompletableFuture<Command>> responses = new ArrayList<>();
             for (int i = 0; i < 10 * REQUESTS; i++) {
-                asked.add(rig.send(new GetKvConfig("space", "key")));
+                responses.add(rig.send(new GetKvConfig("space", "key")));
             }
-            assertThat(asked).noneMatch(answer -> answer.join().code() == ResponseCode.SYSTEM_BUSY);
+            assertThat(responses).noneMatch(response -> response.join().code() == ResponseCode.SYSTEM_BUSY);
             assertThat(rig.metric("pharos_requests_limited_total")).isZero();
         }
     }

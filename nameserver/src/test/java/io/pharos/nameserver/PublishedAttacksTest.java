@@ -47,27 +47,28 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The ways into the original that were published, tried from loopback, to which everything is open by default. */
+/** Tries published attacks on Apache RocketMQ from loopback, which has full access by default. */
 class PublishedAttacksTest {
     private static final List<String> OUTWARD = List.of(
             "../../evil", "..\\..\\evil", "a/../../evil", "/tmp/evil", "evil\u0000.txt", "%2e%2e%2fevil", "..", ".");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** CVE-2019-17572: a topic's name made folders outside the store. */
+    /** CVE-2019-17572: a topic name created directories outside the store. */
     @Test
-    void noNameOfATopicOrKeyBecomesAFileOrFolder() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder.resolve("data"))) {
+    void topicAndKeyNamesNeverBecomePaths() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory.resolve("data"))) {
             rig.start();
             RevisionTest.register(rig);
             for (String name : OUTWARD) {
-                answered(rig, registration(name));
-                answered(rig, new RegisterTopic(name, ByteBuffer.wrap(RouteCodec.encode(onA(), JsonDialect.STANDARD))));
-                answered(rig, new GetRouteInfo(name, true, false, null));
-                answered(rig, new PutKvConfig(name, "key", "value"));
-                answered(rig, new PutKvConfig("space", name, "value"));
-                answered(rig, new DeleteTopic(name, null));
+                assertHandled(rig, registration(name));
+                assertHandled(
+                        rig, new RegisterTopic(name, ByteBuffer.wrap(RouteCodec.encode(onA(), JsonDialect.STANDARD))));
+                assertHandled(rig, new GetRouteInfo(name, true, false, null));
+                assertHandled(rig, new PutKvConfig(name, "key", "value"));
+                assertHandled(rig, new PutKvConfig("space", name, "value"));
+                assertHandled(rig, new DeleteTopic(name, null));
             }
             rig.restart();
         }
@@ -103,30 +104,30 @@ class PublishedAttacksTest {
                 "waitSecondsForService=1;touch @/evil"
             })
     void anUpdateOfTheConfigurationReachesNoFileAndNoCommand(String update) throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder.resolve("data"))) {
+        try (NameServerRig rig = new NameServerRig(directory.resolve("data"))) {
             rig.start();
             String before = text(rig.call(new GetNamesrvConfig()));
             Set<String> files = files();
 
-            Command answer = rig.call(new UpdateNamesrvConfig(
-                    ByteBuffer.wrap(update.replace("@", folder.toString()).getBytes(UTF_8))));
+            Command response = rig.call(new UpdateNamesrvConfig(
+                    ByteBuffer.wrap(update.replace("@", directory.toString()).getBytes(UTF_8))));
 
-            assertThat(answer.code()).isIn(ResponseCode.NO_PERMISSION, ResponseCode.SYSTEM_ERROR);
-            assertThat(answer.remark()).isNotBlank();
+            assertThat(response.code()).isIn(ResponseCode.NO_PERMISSION, ResponseCode.SYSTEM_ERROR);
+            assertThat(response.remark()).isNotBlank();
             assertThat(text(rig.call(new GetNamesrvConfig()))).isEqualTo(before);
             assertThat(files()).isEqualTo(files);
         }
     }
 
-    /** CVE-2024-23321: an answer gave away what it should have kept. */
+    /** CVE-2024-23321: a response leaked secrets. */
     @Test
-    void noAnswerToAnyRequestHoldsASecret() throws Exception {
+    void noResponseContainsASecret() throws Exception {
         Path credentials = Files.writeString(
-                folder.resolve("credentials.json"),
+                directory.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"ops\", \"secretKey\": \"hush-hmac\"}]}");
         Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
         try (NameServerRig rig = new NameServerRig(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "credentialsFile",
                 credentials.toString(),
                 "tls.server.keyPassword",
@@ -149,18 +150,18 @@ class PublishedAttacksTest {
         }
     }
 
-    /** The family of fastjson: a text named the class that its reader made. */
+    /** The fastjson vulnerabilities: JSON input named a class that the parser instantiated. */
     @Test
-    void noTextNamesAClassThatIsLoaded() throws Exception {
+    void jsonInputCannotLoadAClass() throws Exception {
         String trap = "\"@type\":\"" + Trap.class.getName() + "\"";
-        try (NameServerRig rig = new NameServerRig(folder.resolve("data"))) {
+        try (NameServerRig rig = new NameServerRig(directory.resolve("data"))) {
             rig.start();
             for (String body : List.of(
                     "{" + trap + ",\"topicConfigSerializeWrapper\":{" + trap + ",\"topicConfigTable\":{\"t\":{" + trap
                             + ",\"topicName\":\"t\",\"perm\":6,\"readQueueNums\":4,\"writeQueueNums\":4}},\"dataVersion\":{"
                             + trap + ",\"counter\":{" + trap + ",\"value\":1}}}}",
                     "[" + "{" + trap + "}" + "]")) {
-                answered(rig, body(body));
+                assertHandled(rig, body(body));
             }
             try (Socket socket = connect(rig)) {
                 byte[] header = ("{" + trap + ",\"code\":105,\"extFields\":{" + trap
@@ -178,15 +179,15 @@ class PublishedAttacksTest {
         assertThat(System.getProperty(Trap.MARK)).isNull();
     }
 
-    /** Hardening of 2026: what one request of a connection had proved was believed of the next. */
+    /** Hardening of 2026: the authentication of one request was reused for the next on the same connection. */
     @Test
-    void whatARequestProvesIsGoodForItAlone() throws Exception {
+    void authenticationAppliesToOneRequestOnly() throws Exception {
         Path credentials = Files.writeString(
-                folder.resolve("credentials.json"),
+                directory.resolve("credentials.json"),
                 "{\"credentials\": [{\"accessKey\": \"ops\", \"secretKey\": \"hush\"}]}");
         Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
         try (NameServerRig rig = new NameServerRig(
-                folder.resolve("data"), "credentialsFile", credentials.toString(), "operatorSigned", "true")) {
+                directory.resolve("data"), "credentialsFile", credentials.toString(), "operatorSigned", "true")) {
             rig.start();
             Credential ops = new Credential("ops", "hush");
             assertThat(rig.call(new SignedRequest(new PutKvConfig("space", "key", "good"), ops))
@@ -198,10 +199,10 @@ class PublishedAttacksTest {
         }
     }
 
-    private static void answered(NameServerRig rig, Request request) throws Exception {
-        Command answer = rig.call(request);
-        assertThat(answer.isResponse()).isTrue();
-        assertThat(String.valueOf(answer.remark())).doesNotContain("inside the server");
+    private static void assertHandled(NameServerRig rig, Request request) throws Exception {
+        Command response = rig.call(request);
+        assertThat(response.isResponse()).isTrue();
+        assertThat(String.valueOf(response.remark())).doesNotContain("inside the server");
     }
 
     private static Request registration(String topic) {
@@ -226,9 +227,9 @@ class PublishedAttacksTest {
     }
 
     private Set<String> files() throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile)
-                    .map(file -> folder.relativize(file).toString())
+                    .map(file -> directory.relativize(file).toString())
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     }
@@ -251,7 +252,7 @@ class PublishedAttacksTest {
         return new String(in.readNBytes(in.readInt()), ISO_8859_1);
     }
 
-    private static String text(Command answer) {
-        return UTF_8.decode(answer.body().duplicate()).toString();
+    private static String text(Command response) {
+        return UTF_8.decode(response.body().duplicate()).toString();
     }
 }

@@ -22,41 +22,41 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Revisions of route answers on the wire. */
+/** Tests the revisions of route responses on the wire. */
 class RevisionTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whatAnOperatorChangesIsInTheNextAnswerUnderAnotherRevision() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void operatorChangeAppearsInTheNextResponseWithANewRevision() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             register(rig);
-            String first = revision(ask(rig, null));
+            String first = revision(call(rig, null));
 
             configure(rig, "orderMessageEnable=true");
-            assertThat(ask(rig, first).code()).isEqualTo(ExtensionCodes.ROUTE_UNCHANGED);
+            assertThat(call(rig, first).code()).isEqualTo(ExtensionCodes.ROUTE_UNCHANGED);
             assertThat(rig.call(new PutKvConfig("ORDER_TOPIC_CONFIG", "orders", "a:4"))
                             .code())
                     .isZero();
-            Command ordered = ask(rig, first);
+            Command ordered = call(rig, first);
             assertThat(RouteCodec.decode(ordered.body()).orderTopicConf()).isEqualTo("a:4");
 
             configure(rig, "orderMessageEnable=false");
-            assertThat(RouteCodec.decode(ask(rig, revision(ordered)).body()).orderTopicConf())
+            assertThat(RouteCodec.decode(call(rig, revision(ordered)).body()).orderTopicConf())
                     .isNull();
         }
     }
 
     @Test
     void noRevisionOutlivesItsRun() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             register(rig);
-            Command before = ask(rig, null);
+            Command before = call(rig, null);
             rig.restart();
 
-            Command after = ask(rig, revision(before));
+            Command after = call(rig, revision(before));
 
             assertThat(after.code()).isZero();
             assertThat(after.body()).isEqualTo(before.body());
@@ -64,12 +64,12 @@ class RevisionTest {
         }
     }
 
-    private static Command ask(NameServerRig rig, @Nullable String held) throws Exception {
+    private static Command call(NameServerRig rig, @Nullable String held) throws Exception {
         return rig.call(new GetRouteInfo("orders", true, false, null, held));
     }
 
-    private static String revision(Command answer) {
-        return String.valueOf(GetRouteInfo.Answer.from(answer.ext()).revision());
+    private static String revision(Command response) {
+        return String.valueOf(GetRouteInfo.Answer.from(response.ext()).revision());
     }
 
     private static void configure(NameServerRig rig, String line) throws Exception {

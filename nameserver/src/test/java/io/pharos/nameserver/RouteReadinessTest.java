@@ -18,7 +18,7 @@ class RouteReadinessTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
-    void answersThatAreWithheldHaveAnEnd() {
+    void becomesReadyAfterTheServiceWait() {
         RouteReadiness readiness = new RouteReadiness(routes(Duration.ofSeconds(45)));
 
         assertThat(readiness.look().sentence()).startsWith("route queries are not answered for another 45 s,");

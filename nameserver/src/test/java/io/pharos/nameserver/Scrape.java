@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an endpoint shows, read from Prometheus' text form.
+ * The metrics of an endpoint, parsed from the Prometheus text format.
  *
  * @param families names of all metrics, as in their TYPE lines
  * @param samples all values
@@ -30,11 +30,11 @@ record Scrape(SortedSet<String> families, List<Sample> samples) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/metrics"))
                 .timeout(Duration.ofSeconds(20))
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new AssertionError(answer.statusCode() + " " + answer.body());
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new AssertionError(response.statusCode() + " " + response.body());
         }
-        return parse(answer.body());
+        return parse(response.body());
     }
 
     private static Scrape parse(String text) {
@@ -62,7 +62,7 @@ record Scrape(SortedSet<String> families, List<Sample> samples) {
         return new Scrape(families, samples);
     }
 
-    /** The sum of the values of this name that have all of these labels, name before value; -1 when there is none. */
+    /** Sums the samples of a metric that have all these labels (name, value pairs); -1 if there is none. */
     double sum(String name, String... labels) {
         List<Sample> found = all(name, labels);
         return found.isEmpty() ? -1 : found.stream().mapToDouble(Sample::value).sum();

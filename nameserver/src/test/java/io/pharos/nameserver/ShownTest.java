@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a whole name server shows after known actions, read over HTTP. */
+/** Tests the metrics of a name server after known actions, scraped over HTTP. */
 @Timeout(180)
 class ShownTest {
     private static final String COUNT = "rocketmq_rpc_latency_milliseconds_count";
@@ -38,15 +38,15 @@ class ShownTest {
     private static final Pattern ROW = Pattern.compile("\\| `((?:pharos|rocketmq)_[a-z_]+)(?:\\{[a-z_, ]*})?` \\|.*");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void oneQueryIsOneObservation() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             rig.call(new GetRouteInfo("nobody", true, false, null));
 
-            Scrape shown = rig.scrape();
+            Scrape scrape = rig.scrape();
             String[] query = {
                 "request_code", "get_routeinfo_by_topic",
                 "response_code", "topic_not_exist",
@@ -55,19 +55,19 @@ class ShownTest {
                 "is_long_polling", "false",
                 "node_type", "nameserver"
             };
-            assertThat(shown.sum(COUNT, query)).isEqualTo(1);
-            assertThat(shown.all(BUCKET, query)).hasSize(16);
-            assertThat(shown.sum(BUCKET, "request_code", "get_routeinfo_by_topic", "le", "+Inf"))
+            assertThat(scrape.sum(COUNT, query)).isEqualTo(1);
+            assertThat(scrape.all(BUCKET, query)).hasSize(16);
+            assertThat(scrape.sum(BUCKET, "request_code", "get_routeinfo_by_topic", "le", "+Inf"))
                     .isEqualTo(1);
-            assertThat(shown.sum("rocketmq_rpc_latency_milliseconds_sum", query))
+            assertThat(scrape.sum("rocketmq_rpc_latency_milliseconds_sum", query))
                     .isGreaterThan(0)
                     .isLessThan(60_000);
         }
     }
 
     @Test
-    void registrationsAreShownByWhatCameOfThemAndInBytes() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void registrationsAreCountedByOutcomeAndBytes() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(outcomes(rig.scrape())).containsExactly(0.0, 0.0, 0.0);
             int length = broker(1).body().remaining();
@@ -76,20 +76,21 @@ class ShownTest {
             rig.call(broker(1));
             assertThat(rig.call(broken()).code()).isEqualTo(1);
 
-            Scrape shown = rig.scrape();
-            assertThat(outcomes(shown)).containsExactly(1.0, 1.0, 1.0);
-            assertThat(shown.sum("pharos_registration_bytes_total", "outcome", "changed"))
+            Scrape scrape = rig.scrape();
+            assertThat(outcomes(scrape)).containsExactly(1.0, 1.0, 1.0);
+            assertThat(scrape.sum("pharos_registration_bytes_total", "outcome", "changed"))
                     .isEqualTo(length);
-            assertThat(shown.sum("pharos_registration_bytes_total", "outcome", "unchanged"))
+            assertThat(scrape.sum("pharos_registration_bytes_total", "outcome", "unchanged"))
                     .isEqualTo(length);
-            assertThat(shown.sum("pharos_registration_bytes_total", "outcome", "refused"))
+            assertThat(scrape.sum("pharos_registration_bytes_total", "outcome", "refused"))
                     .isEqualTo(7);
-            assertThat(shown.sum("pharos_brokers", "state", "registered")).isEqualTo(1);
-            assertThat(shown.sum("pharos_broker_groups", "state", "registered")).isEqualTo(1);
-            assertThat(shown.sum("pharos_topics")).isEqualTo(1);
-            assertThat(shown.sum("pharos_queues", "kind", "read")).isEqualTo(4);
-            assertThat(shown.sum("pharos_queues", "kind", "write")).isEqualTo(3);
-            assertThat(shown.sum("pharos_connections")).isEqualTo(1);
+            assertThat(scrape.sum("pharos_brokers", "state", "registered")).isEqualTo(1);
+            assertThat(scrape.sum("pharos_broker_groups", "state", "registered"))
+                    .isEqualTo(1);
+            assertThat(scrape.sum("pharos_topics")).isEqualTo(1);
+            assertThat(scrape.sum("pharos_queues", "kind", "read")).isEqualTo(4);
+            assertThat(scrape.sum("pharos_queues", "kind", "write")).isEqualTo(3);
+            assertThat(scrape.sum("pharos_connections")).isEqualTo(1);
 
             rig.closeClient();
             Awaitility.await().until(() -> rig.metric("pharos_brokers", "state", "registered") == 0);
@@ -100,8 +101,8 @@ class ShownTest {
     }
 
     @Test
-    void whatIsOnDiskHasAnAgeOnceItIsThere() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void fileAgeIsReportedOnceTheFileExists() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             assertThat(rig.metric("pharos_file_age_seconds", "kind", "kv")).isEqualTo(-1);
 
@@ -113,8 +114,8 @@ class ShownTest {
     }
 
     @Test
-    void workThatWaitsIsShownByTheThreadsItWaitsFor() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void backlogIsReportedPerExecutor() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
 
             assertThat(rig.scrape().all("rocketmq_processor_watermark", "node_type", "nameserver"))
@@ -124,20 +125,20 @@ class ShownTest {
     }
 
     @Test
-    void whateverPeersSendTheLabelsStayFew() throws Exception {
+    void labelCardinalityIsBoundedForAnyInput() throws Exception {
         int strange = 10_000;
-        try (NameServerRig rig = new NameServerRig(folder)) {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();
             rig.call(new GetRouteInfo("nobody", true, false, null));
             rig.call(new Strange(-1));
             int before = rig.scrape().samples().size();
-            List<CompletableFuture<Command>> answers = new ArrayList<>();
+            List<CompletableFuture<Command>> responses = new ArrayList<>();
             for (int i = 0; i < strange; i++) {
-                answers.add(rig.send(new Strange(i < 1_000 ? 4_000 + i : 100_000 + 7 * i)));
-                if (answers.size() == 500) {
-                    CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                responses.add(rig.send(new Strange(i < 1_000 ? 4_000 + i : 100_000 + 7 * i)));
+                if (responses.size() == 500) {
+                    CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                             .get(60, TimeUnit.SECONDS);
-                    answers.clear();
+                    responses.clear();
                 }
             }
             for (int i = 0; i < 100; i++) {
@@ -146,17 +147,17 @@ class ShownTest {
                 rig.call(new PutKvConfig("namespace-" + i, "k", "v"));
             }
 
-            Scrape shown = rig.scrape();
-            assertThat(shown.sum(COUNT, "request_code", "other", "response_code", "request_code_not_supported"))
+            Scrape scrape = rig.scrape();
+            assertThat(scrape.sum(COUNT, "request_code", "other", "response_code", "request_code_not_supported"))
                     .isEqualTo(strange + 1);
-            // Of what is not the same as before: registrations and KV values are requests with a histogram each.
-            assertThat(shown.samples().size() - before).isLessThan(3 * 18 + 10);
+            // The only new series are the histograms of the request types used for the first time.
+            assertThat(scrape.samples().size() - before).isLessThan(3 * 18 + 10);
         }
     }
 
     @Test
-    void theTablesOfTheManualNameWhatIsShownAndNothingElse() throws Exception {
-        SortedSet<String> told = new TreeSet<>();
+    void docsListExactlyTheExportedMetrics() throws Exception {
+        SortedSet<String> documented = new TreeSet<>();
         for (String heading : List.of("Common metrics", "Name server metrics")) {
             List<String> section = Files.readAllLines(DOCS.resolve("metrics.md")).stream()
                     .dropWhile(line -> !line.equals("## " + heading))
@@ -166,24 +167,24 @@ class ShownTest {
             for (String line : section) {
                 var row = ROW.matcher(line);
                 if (row.matches()) {
-                    assertThat(told.add(row.group(1)))
-                            .as("told twice: " + row.group(1))
+                    assertThat(documented.add(row.group(1)))
+                            .as("documented twice: " + row.group(1))
                             .isTrue();
                 }
             }
         }
-        try (NameServerRig rig = new NameServerRig(folder, "peers", "127.0.0.1:1")) {
+        try (NameServerRig rig = new NameServerRig(directory, "peers", "127.0.0.1:1")) {
             rig.start();
             rig.call(new GetRouteInfo("nobody", true, false, null));
             rig.call(new PutKvConfig("ns", "k", "v"));
 
-            assertThat(told).isNotEmpty().isEqualTo(rig.scrape().families());
+            assertThat(documented).isNotEmpty().isEqualTo(rig.scrape().families());
         }
     }
 
-    private static List<Double> outcomes(Scrape shown) {
+    private static List<Double> outcomes(Scrape scrape) {
         return List.of("unchanged", "changed", "refused").stream()
-                .map(outcome -> shown.sum("pharos_registrations_total", "outcome", outcome))
+                .map(outcome -> scrape.sum("pharos_registrations_total", "outcome", outcome))
                 .toList();
     }
 
@@ -207,7 +208,7 @@ class ShownTest {
                 name, "127.0.0.1:10911", "c1", null, 0, null, null, false, 0, null, ByteBuffer.wrap(body));
     }
 
-    /** A request that no server answers. */
+    /** A request that no server supports. */
     private record Strange(int code) implements Request {
         @Override
         public RequestSpec<Strange> spec() {

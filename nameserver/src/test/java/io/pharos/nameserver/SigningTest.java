@@ -54,13 +54,13 @@ class SigningTest {
             new TopicRoute(List.of(), List.of(new QueueData("a", 4, 4, 6, 0)), Map.of(), null, null);
     private static final PutKvConfig PUT = new PutKvConfig("space", "key", "value");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whatOperatorsDoMustBeSignedWhereThatIsAskedFor() throws Exception {
+    void operatorRequestsMustBeSignedWhenRequired() throws Exception {
         try (NameServerRig rig = rig("operatorSigned", "true")) {
             rig.start();
             refused(rig, PUT, "it is not signed, and operatorSigned=true of the name server asks for it");
@@ -82,7 +82,7 @@ class SigningTest {
     }
 
     @Test
-    void eachPlaneAsksForItself() throws Exception {
+    void eachPlaneHasItsOwnSignatureSetting() throws Exception {
         try (NameServerRig rig = rig("clientSigned", "true", "brokerSigned", "true")) {
             rig.start();
             refused(rig, new GetRouteInfo("orders", true, false, null), "clientSigned=true");
@@ -98,7 +98,7 @@ class SigningTest {
     }
 
     @Test
-    void aCredentialIsInTheFenceThatItSetsAlsoWhereNoneIsAskedFor() throws Exception {
+    void fenceRecordsTheCredentialEvenIfSigningIsOptional() throws Exception {
         try (NameServerRig rig = rig()) {
             rig.start();
             RevisionTest.register(rig);
@@ -116,19 +116,19 @@ class SigningTest {
             assertThat(rig.call(new SignedRequest(RevisionTest.registration(), BROKERS))
                             .code())
                     .isZero();
-            UnregisterBroker farewell = new UnregisterBroker("a", "a:1", "c", 0);
+            UnregisterBroker unregister = new UnregisterBroker("a", "a:1", "c", 0);
             for (Request foreign : new Request[] {
                 RevisionTest.registration(),
                 new SignedRequest(RevisionTest.registration(), OPS),
                 new BrokerHeartbeat("c", "a:1", "a"),
                 new QueryDataVersion("a", "a:1", "c", 0, ByteBuffer.allocate(0)),
                 new RegisterTopic("extra", ByteBuffer.wrap(RouteCodec.encode(EXTRA, JsonDialect.STANDARD))),
-                farewell,
-                new SignedRequest(farewell, FORGED)
+                unregister,
+                new SignedRequest(unregister, FORGED)
             }) {
                 refused(rig, foreign, "the broker name[a] belongs to another credential");
             }
-            assertThat(rig.call(new SignedRequest(farewell, BROKERS)).code()).isZero();
+            assertThat(rig.call(new SignedRequest(unregister, BROKERS)).code()).isZero();
         }
     }
 
@@ -160,7 +160,7 @@ class SigningTest {
     }
 
     @Test
-    void noAnswerShowsASecret() throws Exception {
+    void configResponseHidesSecrets() throws Exception {
         try (NameServerRig rig = rig("operatorSigned", "true")) {
             rig.start();
             assertThat(text(rig.call(new GetNamesrvConfig())))
@@ -170,7 +170,7 @@ class SigningTest {
     }
 
     @Test
-    void settingsThatDoNotGoTogetherEndTheStart() {
+    void conflictingSettingsFailStartup() {
         assertThatThrownBy(() -> config("operatorSigned", "true")).hasMessageContaining("needs credentialsFile");
         assertThatThrownBy(() -> config("peerAccessKey", "ops")).hasMessageContaining("needs credentialsFile");
         assertThatThrownBy(() -> config("operatorSigned", "true", "credentialsFile", "x", "peers", "b:9876"))
@@ -187,12 +187,12 @@ class SigningTest {
     }
 
     @Test
-    void aCertificateOfAListedNameIsAskedFor() throws Exception {
-        TestCertificate server = TestCertificate.create(folder, "server");
-        TestCertificate alice = TestCertificate.create(folder, "alice");
-        TestCertificate bob = TestCertificate.create(folder, "bob");
+    void operatorNeedsACertificateWithAListedName() throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
+        TestCertificate alice = TestCertificate.create(directory, "alice");
+        TestCertificate bob = TestCertificate.create(directory, "bob");
         Path trusted = Files.writeString(
-                folder.resolve("trusted.pem"),
+                directory.resolve("trusted.pem"),
                 Files.readString(alice.certificate()) + Files.readString(bob.certificate()));
         try (NameServerRig rig = rig(
                 "operatorCertificates", "carol; alice",
@@ -218,14 +218,14 @@ class SigningTest {
         try (EventLoop timer = new EventLoop("tls");
                 RemotingClient client =
                         new RemotingClient("tls", RemotingClientConfig.DEFAULT.withTls(tls), Clock.system(), timer)) {
-            return client.call(rig.server().address(), PUT, PATIENCE).get();
+            return client.call(rig.server().address(), PUT, TIMEOUT).get();
         }
     }
 
     private static void refused(NameServerRig rig, Request request, String why) throws Exception {
-        Command answer = rig.call(request);
-        assertThat(answer.code()).isEqualTo(ResponseCode.NO_PERMISSION);
-        assertThat(answer.remark())
+        Command response = rig.call(request);
+        assertThat(response.code()).isEqualTo(ResponseCode.NO_PERMISSION);
+        assertThat(response.remark())
                 .startsWith(request.spec().name() + " refused: ")
                 .contains(why);
     }
@@ -234,11 +234,11 @@ class SigningTest {
         String[] all = Arrays.copyOf(keysAndValues, keysAndValues.length + 2);
         all[keysAndValues.length] = "credentialsFile";
         all[keysAndValues.length + 1] = credentials("hush-1").toString();
-        return new NameServerRig(folder.resolve("data"), all);
+        return new NameServerRig(directory.resolve("data"), all);
     }
 
     private Path credentials(String secretOfOps) throws IOException {
-        Path file = folder.resolve("credentials.json");
+        Path file = directory.resolve("credentials.json");
         Files.writeString(file, """
                 {"credentials": [
                   {"accessKey": "ops", "secretKey": "%s"},
@@ -257,7 +257,7 @@ class SigningTest {
         return NameServerConfig.reader().flags(flags).build();
     }
 
-    private static String text(Command answer) {
-        return StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+    private static String text(Command response) {
+        return StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
     }
 }

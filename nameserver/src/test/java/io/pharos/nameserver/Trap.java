@@ -1,6 +1,6 @@
 package io.pharos.nameserver;
 
-/** A class that leaves a mark when anything makes the JVM use it. */
+/** A class that sets a system property when the JVM initializes it. */
 final class Trap {
     static final String MARK = "io.pharos.nameserver.trap";
 

@@ -38,16 +38,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a watching client hears over a real socket, whatever the reason of a change. */
+/** Tests the pushes that a watching client receives over a real socket, for each kind of change. */
 class WatchTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyKindOfChangeIsHeard() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "orderMessageEnable", "true");
+    void everyKindOfChangeIsPushed() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory, "orderMessageEnable", "true");
                 Client client = new Client()) {
             String server = rig.start().address();
             List<RouteStates.One> first =
@@ -79,7 +79,7 @@ class WatchTest {
         String peers = "n0-127.0.0.1:" + TestPorts.reserve()
                 + (hasQuorum ? "" : ";n1-127.0.0.1:" + TestPorts.reserve() + ";n2-127.0.0.1:" + TestPorts.reserve());
         try (NameServerRig rig = new NameServerRig(
-                        folder,
+                        directory,
                         "enableControllerInNamesrv",
                         "true",
                         "controllerDLegerPeers",
@@ -90,7 +90,7 @@ class WatchTest {
                         "1");
                 Client client = new Client()) {
             String server = rig.start().address();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(client.call(server, watch()).ext().get(WatchRoutes.NO_QUORUM))
                                     .isEqualTo(hasQuorum ? null : "true"));
@@ -98,28 +98,28 @@ class WatchTest {
     }
 
     @Test
-    void theEndOfAConnectionEndsWhatItWatches() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder)) {
+    void disconnectRemovesSubscriptions() throws Exception {
+        try (NameServerRig rig = new NameServerRig(directory)) {
             String server = rig.start().address();
             try (Client client = new Client()) {
                 assertThat(client.call(server, watch()).code()).isZero();
                 assertThat(rig.metric("pharos_watchers")).isEqualTo(1);
             }
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> rig.metric("pharos_watchers") == 0 && rig.metric("pharos_watch_subscriptions") == 0);
         }
     }
 
     @Test
     void theBoundsAreThoseOfTheConfiguration() throws Exception {
-        try (NameServerRig rig = new NameServerRig(folder, "watchMaxTopicsPerConnection", "1");
+        try (NameServerRig rig = new NameServerRig(directory, "watchMaxTopicsPerConnection", "1");
                 Client client = new Client()) {
             String server = rig.start().address();
-            Command answer = client.call(
+            Command response = client.call(
                     server, WatchRoutes.of(new WatchList(Map.of("a", Optional.empty(), "b", Optional.empty()))));
 
-            assertThat(answer.code()).isEqualTo(1);
-            assertThat(answer.remark()).contains("may watch 1 topics");
+            assertThat(response.code()).isEqualTo(1);
+            assertThat(response.remark()).contains("may watch 1 topics");
             assertThat(rig.metric("pharos_watch_refused_total")).isEqualTo(1);
         }
     }
@@ -128,16 +128,16 @@ class WatchTest {
         return WatchRoutes.of(new WatchList(Map.of("orders", Optional.empty())));
     }
 
-    /** A client that keeps what it is told. */
+    /** A client that records the pushes that it receives. */
     private static final class Client implements AutoCloseable {
-        private final BlockingQueue<RouteStates.One> heard = new LinkedBlockingQueue<>();
+        private final BlockingQueue<RouteStates.One> received = new LinkedBlockingQueue<>();
         private final EventLoop timer = new EventLoop("watch-client");
         private final RemotingClient client;
 
         Client() throws IOException {
             RequestTable table = RequestTable.builder()
                     .onEventLoop(RouteChanged.SPEC, Handler.answering((change, exchange) -> {
-                        heard.addAll(RouteStates.decode(change.body()));
+                        received.addAll(RouteStates.decode(change.body()));
                         return Reply.OK;
                     }))
                     .build();
@@ -145,11 +145,11 @@ class WatchTest {
         }
 
         Command call(String server, Request request) throws Exception {
-            return client.call(server, request, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return client.call(server, request, TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
         RouteStates.One next() throws Exception {
-            return Objects.requireNonNull(heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS), "no news");
+            return Objects.requireNonNull(received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "no news");
         }
 
         TopicRoute route() throws Exception {

@@ -36,9 +36,9 @@ import io.pharos.server.access.Planes;
 import java.util.Map;
 import java.util.Set;
 
-/** Who the requests of a name server are for. */
+/** Assigns each name server request to an access plane. */
 public final class NameServerPlanes {
-    /** Clients look up routes and lists, brokers speak of themselves, operators change state for others. */
+    /** Clients query routes and lists, brokers report their own state, and operators change shared state. */
     public static final Planes ALL = new Planes(Map.of(
             Plane.CLIENT,
             Set.of(

@@ -12,58 +12,58 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose a broker's name is: that of the credentials that the file names for it, else that of the credential that it was
- * registered with first, until the server stops or the credential is taken out of the file. Names that no credential
- * claimed are anybody's, as in the original. Thread-safe.
+ * Tracks which credential owns a broker name. The owners are the credentials that the credentials file lists for the
+ * name. If there are none, the first credential that registers the name owns it until the server stops or the
+ * credential is removed from the file. Anyone may use an unclaimed name, as in Apache RocketMQ. Thread-safe.
  */
 public final class Ownership {
-    private static final int MOST_CLAIMS = 100_000;
+    private static final int MAX_CLAIMS = 100_000;
 
     private final Supplier<Credentials> credentials;
     private final Map<String, String> claims = new ConcurrentHashMap<>();
     private final LongAdder refusals = new LongAdder();
 
-    /** Nobody owns anything yet, but for what the credentials say. */
+    /** Creates an instance without claims; only the owners in the credentials file apply. */
     public Ownership(Supplier<Credentials> credentials) {
         this.credentials = credentials;
     }
 
     /**
-     * A broker of this name registers. With a credential the name is its own from now on.
+     * Checks a broker registration. A signed registration claims the name for its credential.
      *
-     * @param what is asked, for the refusal
-     * @param credential that signed it; null for none
-     * @throws RequestFailed when the name is another's
+     * @param requestName the request name, for the error message
+     * @param credential the credential that signed the request; null if unsigned
+     * @throws RequestFailed if another credential owns the name
      */
-    public void claim(String what, String brokerName, @Nullable String credential) {
+    public void claim(String requestName, String brokerName, @Nullable String credential) {
         String owner = owner(brokerName, credential);
-        if (owner == null && credential != null && claims.size() < MOST_CLAIMS) {
+        if (owner == null && credential != null && claims.size() < MAX_CLAIMS) {
             owner = claims.putIfAbsent(brokerName, credential);
         }
-        refuseOthers(what, brokerName, credential, owner);
+        refuseOthers(requestName, brokerName, credential, owner);
     }
 
     /**
-     * Something is said of a broker of this name.
+     * Checks a request about this broker name without claiming the name.
      *
-     * @throws RequestFailed when the name is another's
+     * @throws RequestFailed if another credential owns the name
      */
-    public void check(String what, String brokerName, @Nullable String credential) {
-        refuseOthers(what, brokerName, credential, owner(brokerName, credential));
+    public void check(String requestName, String brokerName, @Nullable String credential) {
+        refuseOthers(requestName, brokerName, credential, owner(brokerName, credential));
     }
 
-    /** Requests that were refused because the name is another's. */
+    /** The number of requests rejected because another credential owns the name. */
     public long refusals() {
         return refusals.sum();
     }
 
-    /** The owner; the asker itself where it is one of several. */
-    private @Nullable String owner(String brokerName, @Nullable String asker) {
+    /** Returns the owner. If the caller is one of several owners, returns the caller. */
+    private @Nullable String owner(String brokerName, @Nullable String caller) {
         Credentials now = credentials.get();
         Set<String> named = now.ownersOf(brokerName);
         if (!named.isEmpty()) {
-            return asker != null && named.contains(asker)
-                    ? asker
+            return caller != null && named.contains(caller)
+                    ? caller
                     : named.iterator().next();
         }
         String claimed = claims.get(brokerName);
@@ -74,12 +74,13 @@ public final class Ownership {
         return claimed;
     }
 
-    private void refuseOthers(String what, String brokerName, @Nullable String credential, @Nullable String owner) {
+    private void refuseOthers(
+            String requestName, String brokerName, @Nullable String credential, @Nullable String owner) {
         if (owner != null && !owner.equals(credential)) {
             refusals.increment();
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION,
-                    what + " refused: the broker name[" + Quoted.bounded(brokerName)
+                    requestName + " refused: the broker name[" + Quoted.bounded(brokerName)
                             + "] belongs to another credential; sign with that one, or give the broker another name");
         }
     }

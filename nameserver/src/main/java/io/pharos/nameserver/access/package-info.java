@@ -1,4 +1,4 @@
-/** Which requests of a name server belong to whom, and whose the names of brokers are. */
+/** Access planes of name server requests, and ownership of broker names. */
 @NullMarked
 package io.pharos.nameserver.access;
 

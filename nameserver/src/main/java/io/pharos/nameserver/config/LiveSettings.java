@@ -3,8 +3,8 @@ package io.pharos.nameserver.config;
 import io.pharos.server.config.Settings;
 
 /**
- * The settings that requests look at and that may change while the server runs. Immutable; a change is a new record.
- * Each is the key of the same name in {@link NameServerKeys}.
+ * The settings that request handlers read and that can change at run time. Immutable; an update creates a new record.
+ * Each component is the key of the same name in {@link NameServerKeys}.
  */
 public record LiveSettings(
         boolean orderMessageEnable,
@@ -16,7 +16,7 @@ public record LiveSettings(
         boolean needWaitForService,
         long waitSecondsForService) {
 
-    /** What settings say of it. */
+    /** Extracts the live settings from a configuration. */
     public static LiveSettings of(Settings config) {
         return new LiveSettings(
                 config.get(NameServerKeys.ORDER_MESSAGE_ENABLE),

@@ -15,19 +15,19 @@ public final class NameServerConfig extends Settings {
         super(settings);
     }
 
-    /** Collects settings from where an operator may put them. */
+    /** Returns a reader that collects settings from all configuration sources. */
     public static NameServerConfigReader reader() {
         return new NameServerConfigReader();
     }
 
     /**
-     * The settings in force: these and the updates of earlier runs.
+     * Returns the effective settings: these settings plus the updates persisted by earlier runs.
      *
-     * @param noise bounds the log lines of updates that are not applied
-     * @throws IOException when files are there that cannot be read at all; names file and reason
+     * @param logLimiter rate-limits the log lines for updates that are not applied
+     * @throws IOException if existing files cannot be read at all; the message names the file and the reason
      */
-    public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter noise) throws IOException {
-        return ConfigStore.open(this, dataFolder(), NameServerConfig::validated, ops, noise);
+    public ConfigStore<LiveSettings> inForce(FileOps ops, LogLimiter logLimiter) throws IOException {
+        return ConfigStore.open(this, dataFolder(), NameServerConfig::validated, ops, logLimiter);
     }
 
     private static LiveSettings validated(Settings settings) {
@@ -39,22 +39,22 @@ public final class NameServerConfig extends Settings {
         return LiveSettings.of(settings);
     }
 
-    /** What requests look at, until it is changed. */
+    /** The initial values of the settings that can change at run time. */
     public LiveSettings live() {
         return LiveSettings.of(this);
     }
 
-    /** Addresses of fellow name servers, {@code host:port}, without doubles, in the order of the setting. */
+    /** The addresses of peer name servers, {@code host:port}, without duplicates and in the configured order. */
     public List<String> peers() {
         return list(NameServerKeys.PEERS);
     }
 
-    /** Folder of this server's own files; absolute. */
+    /** The absolute path of the data directory. */
     public Path dataFolder() {
         return place(NameServerKeys.DATA_FOLDER);
     }
 
-    /** File of the key-value store; absolute. */
+    /** The absolute path of the key-value store file. */
     public Path kvFile() {
         return place(NameServerKeys.KV_CONFIG_PATH);
     }

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Builds a {@link NameServerConfig} from several sources, the later one winning: system properties, environment, file,
- * flags. Problems are collected and told together. Not thread-safe.
+ * Builds a {@link NameServerConfig} from system properties, environment, file and flags. A later source overrides an
+ * earlier one. All problems are reported together. Not thread-safe.
  */
 public final class NameServerConfigReader {
     private static final KeyCatalog KEYS = KeyCatalog.of(
@@ -28,26 +28,26 @@ public final class NameServerConfigReader {
 
     private static final long PORT = 9876;
     private static final String BLACK_LIST = "configBlackList;configStorePath;kvConfigPath";
-    private static final long SHORTEST_ANSWER_MILLIS = 1_000;
+    private static final long MIN_PROBE_RESPONSE_MILLIS = 1_000;
     private static final int MAX_PEERS = 16;
 
     private final SettingsReader settings = new SettingsReader(KEYS);
 
     NameServerConfigReader() {}
 
-    /** Takes what the original takes from system properties, {@code user.home} and TLS settings among them. */
+    /** Reads the system properties that Apache RocketMQ reads, including {@code user.home} and the TLS settings. */
     public NameServerConfigReader systemProperties(Map<String, String> properties) {
         settings.systemProperties(properties);
         return this;
     }
 
-    /** Takes ROCKETMQ_HOME of the original's scripts; other variables are none of its business. */
+    /** Reads ROCKETMQ_HOME, which Apache RocketMQ's scripts set. Other variables are ignored. */
     public NameServerConfigReader environment(Map<String, String> variables) {
         settings.environment(variables);
         return this;
     }
 
-    /** Takes the original's properties file. */
+    /** Reads a properties file in Apache RocketMQ's format. */
     public NameServerConfigReader file(Path file) {
         settings.file(file, NameServerKeys.CONFIG_STORE_PATH);
         return this;
@@ -59,25 +59,25 @@ public final class NameServerConfigReader {
         return this;
     }
 
-    /** Takes settings by key name that win over all others. */
+    /** Sets values by key name. They override all other sources. */
     public NameServerConfigReader flags(Map<String, String> flags) {
         settings.flags(flags);
         return this;
     }
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws InvalidConfig lists everything that is wrong
+     * @throws InvalidConfig with a list of all problems
      */
     public NameServerConfig build() throws InvalidConfig {
         settings.setDefault(ServerKeys.LISTEN_PORT, PORT);
         settings.setDefault(ServerKeys.BLACK_LIST, BLACK_LIST);
-        defaultPlaces();
+        setDefaultPaths();
         return new NameServerConfig(settings.build(NameServerConfigReader::problems));
     }
 
-    private void defaultPlaces() {
+    private void setDefaultPaths() {
         Path namesrv = settings.home().resolve("namesrv");
         Path data = settings.isSet(NameServerKeys.DATA_FOLDER)
                 ? Path.of(settings.get(NameServerKeys.DATA_FOLDER))
@@ -101,7 +101,7 @@ public final class NameServerConfigReader {
         if (config.get(NameServerKeys.CONTROLLER)) {
             problems.addAll(ControllerKeys.problems(config));
         }
-        checkAnswerTime(config, problems);
+        checkProbeResponseTime(config, problems);
         checkPeers(config, problems);
         return problems;
     }
@@ -113,12 +113,12 @@ public final class NameServerConfigReader {
         }
     }
 
-    private static void checkAnswerTime(NameServerConfig config, List<String> problems) {
+    private static void checkProbeResponseTime(NameServerConfig config, List<String> problems) {
         long probeAfter = config.get(ServerKeys.PROBE_AFTER_MILLIS);
         long suspectAfter = config.get(NameServerKeys.SUSPECT_AFTER_MILLIS);
-        if (probeAfter > 0 && suspectAfter - probeAfter < SHORTEST_ANSWER_MILLIS) {
-            problems.add("suspectAfterMillis=" + suspectAfter + " leaves less than " + SHORTEST_ANSWER_MILLIS
-                    + " ms for a probe response; it must be at least " + (probeAfter + SHORTEST_ANSWER_MILLIS)
+        if (probeAfter > 0 && suspectAfter - probeAfter < MIN_PROBE_RESPONSE_MILLIS) {
+            problems.add("suspectAfterMillis=" + suspectAfter + " leaves less than " + MIN_PROBE_RESPONSE_MILLIS
+                    + " ms for a probe response; it must be at least " + (probeAfter + MIN_PROBE_RESPONSE_MILLIS)
                     + " with probeAfterMillis=" + probeAfter + ", or set that to 0 to disable probes");
         }
     }

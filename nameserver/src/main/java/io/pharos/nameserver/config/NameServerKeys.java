@@ -9,8 +9,8 @@ import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ConfigKey.Use;
 
 /**
- * The keys that a name server has beside {@link io.pharos.server.config.ServerKeys}. Source of names and defaults: the
- * original's {@code NamesrvConfig}; the last group is this server's own.
+ * The name server's keys in addition to {@link io.pharos.server.config.ServerKeys}. Names and defaults come from Apache
+ * RocketMQ's {@code NamesrvConfig}; the last group exists only in Pharos.
  */
 public final class NameServerKeys {
     private static final long THREADS = 1024;
@@ -101,7 +101,7 @@ public final class NameServerKeys {
             Use.NONE,
             "Topics that a broker no longer registers are removed from its routes regardless of this key.");
 
-    // Own
+    // Pharos only
     public static final ConfigKey<String> DATA_FOLDER = path(
             "dataDir",
             "",

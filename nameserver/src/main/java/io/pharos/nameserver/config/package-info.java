@@ -1,4 +1,4 @@
-/** The configuration of a name server: its own keys, where its files are, and what requests look at. */
+/** The name server configuration: its keys, file locations and live settings. */
 @NullMarked
 package io.pharos.nameserver.config;
 

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 /**
  * Brokers that only one of two name servers sees. Deeply immutable.
  *
- * @param missingHere those that the fellow alone sees, sorted
- * @param missingThere those that this name server alone sees, sorted
+ * @param missingHere the brokers that only the peer sees, sorted
+ * @param missingThere the brokers that only this name server sees, sorted
  */
 record Divergence(List<SeenBroker> missingHere, List<SeenBroker> missingThere) {
     static final Divergence NONE = new Divergence(List.of(), List.of());
@@ -26,7 +26,10 @@ record Divergence(List<SeenBroker> missingHere, List<SeenBroker> missingThere) {
         return new Divergence(without(there, here), without(here, there));
     }
 
-    /** What both have: brokers register with each name server at another moment, so one look proves nothing. */
+    /**
+     * Returns the intersection. Brokers register with each name server at a different time, so a single comparison
+     * proves nothing.
+     */
     Divergence and(Divergence other) {
         return new Divergence(both(missingHere, other.missingHere), both(missingThere, other.missingThere));
     }
@@ -35,7 +38,7 @@ record Divergence(List<SeenBroker> missingHere, List<SeenBroker> missingThere) {
         return missingHere.isEmpty() && missingThere.isEmpty();
     }
 
-    /** For the log: a few of some. */
+    /** Formats the first few brokers for the log. */
     static String shown(List<SeenBroker> brokers) {
         String some = String.join(
                 ", ", brokers.stream().limit(SHOWN).map(SeenBroker::shown).toList());

@@ -30,16 +30,16 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the configured fellows for their decisions and the brokers that they see, and answers the same. A fellow that is
- * away delays news and nothing else.
+ * Polls the configured peer name servers for their fence decisions and brokers, and serves their polls. An unreachable
+ * peer only delays the propagation of decisions.
  *
- * <p>Thread-safe, but for {@link #poll}, which belongs on the executor.
+ * <p>Thread-safe, except for {@link #poll}, which must run on the executor.
  */
 public final class Fellows {
     private static final int NONCE_BYTES = 16;
 
-    private volatile List<Fellow> fellows;
-    private final Asker asker;
+    private volatile List<Peer> peers;
+    private final Asker transport;
     private final @Nullable Supplier<Credential> credential;
     private final SecureRandom random = new SecureRandom();
     private final FenceStore store;
@@ -47,32 +47,31 @@ public final class Fellows {
     private final Clock clock;
     private final Executor executor;
 
-    /** Sends a request to a fellow. */
+    /** Sends a request to a peer. */
     @FunctionalInterface
     public interface Asker {
 
-        /** Gives the answer whatever its code, or fails when there is none; never blocks. */
+        /** Completes with the response, whatever its code, or fails if there is none. Never blocks. */
         CompletableFuture<Command> ask(String address, Request request);
     }
 
     /**
-     * Knows of the fellows and asks nobody yet.
+     * Creates the peer list without polling.
      *
-     * @param addresses {@code host:port} of each, without doubles; this name server's own may be among them
-     * @param credential what is asked and answered is signed with, and answers must be; null for no signatures
-     * @param executor one thread, which may block on the disk
+     * @param addresses the peers as {@code host:port}, without duplicates; may include this name server
+     * @param credential signs requests and responses, and verifies the peers' responses; null disables signatures
+     * @param executor a single thread that may block on disk I/O
      */
     public Fellows(
             List<String> addresses,
-            Asker asker,
+            Asker transport,
             @Nullable Supplier<Credential> credential,
             FenceStore store,
             Routes routes,
             Clock clock,
             Executor executor) {
-        this.fellows =
-                addresses.stream().map(address -> new Fellow(address, store)).toList();
-        this.asker = asker;
+        this.peers = addresses.stream().map(address -> new Peer(address, store)).toList();
+        this.transport = transport;
         this.credential = credential;
         this.store = store;
         this.routes = routes;
@@ -82,31 +81,32 @@ public final class Fellows {
 
     /** Replaces the peers, and keeps what is known of those that stay. Call it on the executor. */
     public void addresses(List<String> addresses) {
-        List<Fellow> before = fellows;
-        fellows = addresses.stream()
+        List<Peer> before = peers;
+        peers = addresses.stream()
                 .map(address -> before.stream()
                         .filter(peer -> peer.address().equals(address))
                         .findFirst()
-                        .orElseGet(() -> new Fellow(address, store)))
+                        .orElseGet(() -> new Peer(address, store)))
                 .toList();
     }
 
-    /** Asks each fellow whose last answer is there. Call it at the start and then periodically, on the executor. */
+    /** Polls each peer that has no pending request. Call it on the executor at startup and then periodically. */
     public void poll() {
-        for (Fellow fellow : fellows) {
-            if (fellow.ask(clock.monotonicNanos())) {
+        for (Peer peer : peers) {
+            if (peer.tryStartPoll(clock.monotonicNanos())) {
                 Credential signer = credential == null ? null : credential.get();
-                GetDecisions question = new GetDecisions(signer == null ? null : newNonce());
-                Request request = signer == null ? question : new SignedRequest(question, signer);
-                CompletableFuture<Command> unused = asker.ask(fellow.address(), request)
+                GetDecisions poll = new GetDecisions(signer == null ? null : newNonce());
+                Request request = signer == null ? poll : new SignedRequest(poll, signer);
+                CompletableFuture<Command> unused = transport
+                        .ask(peer.address(), request)
                         .whenCompleteAsync(
-                                (answer, failure) -> {
+                                (response, failure) -> {
                                     if (failure != null) {
-                                        fellow.absent(failure);
-                                    } else if (signer != null && !isSigned(answer, question, signer)) {
-                                        fellow.unsigned(answer);
+                                        peer.absent(failure);
+                                    } else if (signer != null && !isSigned(response, poll, signer)) {
+                                        peer.unsigned(response);
                                     } else {
-                                        fellow.answered(answer, seen(), clock.monotonicNanos());
+                                        peer.onResponse(response, seen(), clock.monotonicNanos());
                                     }
                                 },
                                 executor);
@@ -114,7 +114,7 @@ public final class Fellows {
         }
     }
 
-    /** The answer to a fellow. */
+    /** Builds the response to a peer's poll. */
     public Reply answer(GetDecisions request) {
         byte[] body = new FellowNews(store.node(), clock.wallMillis(), store.all(), seen()).encode();
         ExtFields fields = GetDecisions.Answer.to(request).toExt();
@@ -122,11 +122,11 @@ public final class Fellows {
                 credential == null ? fields : Signatures.signed(fields, ByteBuffer.wrap(body), credential.get()), body);
     }
 
-    /** Whether an answer is to this question, and from somebody who has the secret. Refusals say nothing to be signed. */
-    private static boolean isSigned(Command answer, GetDecisions question, Credential signer) {
-        return answer.code() != ResponseCode.SUCCESS
-                || (GetDecisions.Answer.decode(answer.ext()).equals(GetDecisions.Answer.to(question))
-                        && Signatures.areSigned(answer.ext(), answer.body(), signer));
+    /** Whether a response belongs to this request and is signed with the secret. Error responses need no signature. */
+    private static boolean isSigned(Command response, GetDecisions poll, Credential signer) {
+        return response.code() != ResponseCode.SUCCESS
+                || (GetDecisions.Answer.decode(response.ext()).equals(GetDecisions.Answer.to(poll))
+                        && Signatures.areSigned(response.ext(), response.body(), signer));
     }
 
     private String newNonce() {
@@ -135,59 +135,58 @@ public final class Fellows {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** How this name server stands with its fellows. */
+    /** Reports the state of each peer. */
     public FellowReport report() {
         long now = clock.monotonicNanos();
-        return new FellowReport(
-                fellows.stream().map(fellow -> fellow.entry(now)).toList());
+        return new FellowReport(peers.stream().map(peer -> peer.entry(now)).toList());
     }
 
-    /** Decisions that fellows told and that were news. */
+    /** The number of new decisions learned from peers. */
     public long learned() {
-        return sum(Fellow::learned);
+        return sum(Peer::learned);
     }
 
-    /** Answers of fellows that were not signed as they must be. */
+    /** The number of peer responses with a missing or invalid signature. */
     public long unsigned() {
-        return sum(Fellow::unsigned);
+        return sum(Peer::unsigned);
     }
 
-    /** Answers of fellows that were not well-formed. */
+    /** The number of malformed peer responses. */
     public long malformed() {
-        return sum(Fellow::malformed);
+        return sum(Peer::malformed);
     }
 
-    /** Gives the numbers of each fellow, but for this name server itself. */
+    /** Visits the statistics of each peer except this name server itself. */
     public void forEach(Visitor visitor) {
-        for (Fellow fellow : fellows) {
-            if (fellow.state() == FellowState.ITSELF) {
+        for (Peer peer : peers) {
+            if (peer.state() == PeerState.ITSELF) {
                 continue;
             }
-            Divergence divergence = fellow.divergence();
+            Divergence divergence = peer.divergence();
             visitor.visit(
-                    fellow.address(),
-                    fellow.state() == FellowState.ANSWERING,
-                    Duration.ofMillis(fellow.aheadMillis()),
+                    peer.address(),
+                    peer.state() == PeerState.ANSWERING,
+                    Duration.ofMillis(peer.aheadMillis()),
                     divergence.missingHere().size(),
                     divergence.missingThere().size());
         }
     }
 
-    /** Receives the numbers of one fellow. */
+    /** Receives the statistics of one peer. */
     @FunctionalInterface
     public interface Visitor {
 
         /**
-         * Takes them.
+         * Receives the statistics.
          *
-         * @param ahead what its clock was ahead of the one here, negative when behind
-         * @param missingHere brokers that it alone sees
-         * @param missingThere brokers that this name server alone sees
+         * @param ahead how far the peer's clock was ahead of the local one; negative if behind
+         * @param missingHere the number of brokers that only the peer sees
+         * @param missingThere the number of brokers that only this name server sees
          */
-        void visit(String address, boolean answering, Duration ahead, int missingHere, int missingThere);
+        void visit(String address, boolean responding, Duration ahead, int missingHere, int missingThere);
     }
 
-    /** The brokers in the routes; null when they are too many to name. */
+    /** Returns the brokers in the routes, or null if there are too many to list. */
     private @Nullable List<SeenBroker> seen() {
         List<SeenBroker> seen = new ArrayList<>();
         for (Group group : routes.groups()) {
@@ -202,7 +201,7 @@ public final class Fellows {
         return seen;
     }
 
-    private long sum(ToLongFunction<Fellow> number) {
-        return fellows.stream().mapToLong(number).sum();
+    private long sum(ToLongFunction<Peer> number) {
+        return peers.stream().mapToLong(number).sum();
     }
 }

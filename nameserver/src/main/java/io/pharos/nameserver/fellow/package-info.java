@@ -1,6 +1,6 @@
 /**
- * What a name server learns from its fellows: the decisions of their operators, and which brokers they see. News alone:
- * no answer waits for a fellow.
+ * Polls peer name servers for their fence decisions and the brokers that they see. This runs in the background: no
+ * response waits for a peer.
  */
 @NullMarked
 package io.pharos.nameserver.fellow;

@@ -11,13 +11,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last decision about each key. Merging is commutative, associative and idempotent, so name servers that exchange
- * theirs in any order and as often as they like end with the same. Immutable.
+ * The latest decision for each key. Merging is commutative, associative and idempotent, so name servers converge
+ * regardless of the order and number of exchanges. Immutable.
  */
 final class Decisions {
     /**
-     * For how long a lifted or expired fence is remembered, so that a fellow that still has it learns better. One that was
-     * away for longer brings the fence back, which is seen and lifted again: the safe side.
+     * How long a lifted or expired fence is retained as a tombstone, so that a peer that still has the fence removes
+     * it. A peer that was offline for longer restores the fence. That is the safe outcome: an operator sees it and
+     * lifts it again.
      */
     static final Duration MEMORY = Duration.ofDays(30);
 
@@ -33,7 +34,7 @@ final class Decisions {
         return NONE.merge(decisions);
     }
 
-    /** Takes over what is later; the same value when nothing is. */
+    /** Merges newer decisions. Returns this instance if none is newer. */
     Decisions merge(Collection<Decision> others) {
         SortedMap<FenceKey, Decision> merged = new TreeMap<>(byKey);
         boolean changed = false;
@@ -47,7 +48,7 @@ final class Decisions {
         return changed ? new Decisions(merged) : this;
     }
 
-    /** Drops what has been over for {@link #MEMORY}; the same value when nothing has. */
+    /** Drops decisions that ended more than {@link #MEMORY} ago. Returns this instance if there are none. */
     Decisions forget(long nowMillis) {
         long limit = nowMillis - MEMORY.toMillis();
         if (byKey.values().stream().noneMatch(decision -> decision.overSinceMillis() < limit)) {
@@ -63,12 +64,12 @@ final class Decisions {
         return byKey.get(key);
     }
 
-    /** All, lifted and expired ones included, in the order of their keys. */
+    /** All decisions in key order, including lifted and expired fences. */
     List<Decision> all() {
         return List.copyOf(byKey.values());
     }
 
-    /** Those that stop writes at a time, in the order of their keys. */
+    /** The decisions that stop writes at the given time, in key order. */
     List<Decision> inForce(long nowMillis) {
         return byKey.values().stream()
                 .filter(decision -> decision.holdsAt(nowMillis))

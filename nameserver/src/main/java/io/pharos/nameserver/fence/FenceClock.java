@@ -6,22 +6,23 @@ import io.pharos.protocol.frame.ResponseCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hybrid logical clock of one name server: stamps a decision later than the one that it takes the place of. Immutable.
+ * The hybrid logical clock of one name server. It gives a decision a later stamp than the decision that it replaces.
+ * Immutable.
  *
- * <p>A stamp from elsewhere is never refused for being ahead of the local clock: that would lose decisions, and one that
- * is known elsewhere but cannot be overtaken from here would block later ones. The next decision about the same key is
- * stamped after it instead, however wrong either machine's clock is. Only between two decisions of which neither maker
- * knew the other do their clocks decide. Each key goes by itself, so that a forged stamp is felt at its own key alone.
+ * <p>A remote stamp is never rejected for being ahead of the local clock. That would lose decisions, and a remote
+ * decision that cannot be superseded locally would block later ones. Instead, the next decision for the same key gets a
+ * later stamp, however wrong either clock is. Wall clocks decide only between concurrent decisions. Each key is
+ * independent, so a forged stamp affects only its own key.
  *
- * @param node of this name server
+ * @param node the id of this name server
  */
 record FenceClock(String node) {
 
     /**
-     * Gives a stamp.
+     * Returns the next stamp.
      *
-     * @param before of the decision that is known about the same key; null for none
-     * @throws RequestFailed when nothing can be later than that one
+     * @param before the stamp of the known decision for the same key; null if there is none
+     * @throws RequestFailed if no later stamp exists
      */
     Stamp next(long wallMillis, @Nullable Stamp before) {
         long millis = Math.max(0, Math.min(wallMillis, Stamp.MAX_MILLIS));

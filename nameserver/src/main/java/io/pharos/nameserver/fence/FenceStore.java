@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The decisions of operators, on disk before they are visible or answered.
+ * Stores fence decisions. A decision is persisted before it becomes visible or is acknowledged.
  *
- * <p>Thread-safe. Reads take one immutable snapshot and never wait; changes exclude each other and block on the disk. A
- * change that cannot be written leaves everything as it was. Bounded by {@link #MAX_DECISIONS} and {@link #MAX_BYTES}.
+ * <p>Thread-safe. Reads use an immutable snapshot and never wait. Changes are mutually exclusive and block on disk I/O.
+ * A failed write changes nothing. The size is limited by {@link #MAX_DECISIONS} and {@link #MAX_BYTES}.
  */
 public final class FenceStore {
-    /** Bound of decisions, those lifted or expired within {@link Decisions#MEMORY} included. */
+    /** The maximum number of decisions, including those lifted or expired within {@link Decisions#MEMORY}. */
     public static final int MAX_DECISIONS = 5_000;
 
-    /** Bound of the encoded decisions: less than the smallest frame limit of a fellow that was not told otherwise. */
+    /** The maximum size of the encoded decisions. It is below the smallest default frame limit of a peer. */
     public static final int MAX_BYTES = 8 * 1024 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceStore.class);
@@ -38,7 +38,7 @@ public final class FenceStore {
 
     private final GenerationalFile file;
     private final Clock clock;
-    private final List<String> damage;
+    private final List<String> corruptFiles;
     private final Object writing = new Object();
 
     private final FenceClock stamps;
@@ -47,25 +47,26 @@ public final class FenceStore {
     private volatile Decisions decisions;
 
     private Consumer<Fences> listener = fences -> {};
-    private Fences told = Fences.NONE;
+    private Fences lastNotified = Fences.NONE;
 
-    private FenceStore(GenerationalFile file, Clock clock, String node, Decisions decisions, List<String> damage) {
+    private FenceStore(
+            GenerationalFile file, Clock clock, String node, Decisions decisions, List<String> corruptFiles) {
         this.file = file;
         this.clock = clock;
         this.decisions = decisions;
         this.stamps = new FenceClock(node);
-        this.damage = List.copyOf(damage);
+        this.corruptFiles = List.copyOf(corruptFiles);
     }
 
     /**
-     * Loads the store. Damaged files are set aside and logged, and the newest good generation is used.
+     * Loads the newest valid generation of the store. Corrupt files are moved aside and logged.
      *
-     * @param folder of {@code fences.json}; created at the first change
-     * @param node lower-case letters and digits, 1 to 32, that no other name server has
-     * @throws IOException when files are there that cannot be read at all; names file and reason
+     * @param directory the directory of {@code fences.json}; created at the first change
+     * @param node an id that is unique among name servers: 1 to 32 lower-case letters and digits
+     * @throws IOException if existing files cannot be read at all; the message names the file and the reason
      */
-    public static FenceStore open(Path folder, FileOps ops, Clock clock, String node) throws IOException {
-        GenerationalFile file = GenerationalFile.sealed(folder.resolve("fences.json"), GENERATIONS, ops);
+    public static FenceStore open(Path directory, FileOps ops, Clock clock, String node) throws IOException {
+        GenerationalFile file = GenerationalFile.sealed(directory.resolve("fences.json"), GENERATIONS, ops);
         GenerationalFile.Loaded loaded = file.load();
         String source = loaded.source().map(Path::toString).orElse("nothing");
         for (String problem : loaded.problems()) {
@@ -94,57 +95,56 @@ public final class FenceStore {
         return store;
     }
 
-    /** One sentence per damaged file that was met on loading. */
+    /** One message for each corrupt file found during loading. */
     public List<String> damage() {
-        return damage;
+        return corruptFiles;
     }
 
-    /** Name of this name server among its fellows. */
+    /** The id of this name server among its peers. */
     public String node() {
         return stamps.node();
     }
 
     /**
-     * Sets who hears of changes, and tells it what holds now.
+     * Sets the change listener and notifies it of the active fences.
      *
-     * @param value is given what holds whenever that has changed, in the order of the changes and before the change
-     *     returns; changes wait for it
+     * @param value receives the active fences after each change, in order and before the changing call returns
      */
     public void onChange(Consumer<Fences> value) {
         synchronized (writing) {
             listener = value;
-            told = Fences.NONE;
-            tell();
+            lastNotified = Fences.NONE;
+            notifyListener();
         }
     }
 
-    /** The last decision about a key; null when none is remembered. */
+    /** Returns the latest decision for a key, or null if none is retained. */
     public @Nullable Decision get(FenceKey key) {
         return decisions.get(key);
     }
 
-    /** Whether writes are stopped by this key now. */
+    /** Whether the fence with this key is active. */
     public boolean holds(FenceKey key) {
         Decision decision = decisions.get(key);
         return decision != null && decision.holdsAt(clock.wallMillis());
     }
 
-    /** The fences that hold now, in the order of their keys. */
+    /** The active fences, in key order. */
     public List<Decision> inForce() {
         return decisions.inForce(clock.wallMillis());
     }
 
-    /** All that is remembered, lifted and expired fences included, in the order of their keys. */
+    /** All retained decisions in key order, including lifted and expired fences. */
     public List<Decision> all() {
         return decisions.all();
     }
 
-    /** The clock that expiry goes by, since 1970-01-01 UTC. */
+    /** The time used for expiry, in milliseconds since the epoch. */
     public long nowMillis() {
         return clock.wallMillis();
     }
 
-    /** Number of decisions that are remembered. */
+    /** The number of retained decisions. */
     public int size() {
         return decisions.size();
     }
@@ -152,11 +152,11 @@ public final class FenceStore {
     /**
      * Stops writes.
      *
-     * @param reason as {@link Decision#textProblem} allows it
+     * @param reason must pass {@link Decision#textProblem}
      * @param expiresAtMillis see {@link Decision#expiresAtMillis()}
-     * @return the decision, which holds
-     * @throws FenceStoreFull when there are too many, which leaves everything as it was
-     * @throws IOException when it cannot be stored, which leaves everything as it was; names file and reason
+     * @return the new, active decision
+     * @throws FenceStoreFull if there are too many decisions; nothing is changed
+     * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
     public Decision stop(FenceKey key, Decision.By by, String reason, @Nullable Long expiresAtMillis)
             throws IOException {
@@ -169,11 +169,11 @@ public final class FenceStore {
     }
 
     /**
-     * Allows writes again. Never refused for want of room.
+     * Allows writes again. The size limits never reject this.
      *
-     * @param keys whose fences are lifted, all or none
+     * @param keys the fences to lift atomically
      * @return the decisions, in the order of the keys
-     * @throws IOException when it cannot be stored, which leaves everything as it was; names file and reason
+     * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
     public List<Decision> allow(Collection<FenceKey> keys, Decision.By by, String reason) throws IOException {
         synchronized (writing) {
@@ -187,11 +187,11 @@ public final class FenceStore {
     }
 
     /**
-     * Takes over what a fellow knows better.
+     * Merges the newer decisions of a peer.
      *
-     * @return the decisions that were news here
-     * @throws FenceStoreFull when there would be too many, which leaves everything as it was
-     * @throws IOException when it cannot be stored, which leaves everything as it was; names file and reason
+     * @return the decisions that were new to this store
+     * @throws FenceStoreFull if there would be too many decisions; nothing is changed
+     * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
     public List<Decision> merge(List<Decision> others) throws IOException {
         synchronized (writing) {
@@ -203,11 +203,11 @@ public final class FenceStore {
         }
     }
 
-    /** Lets expired fences go. Call it every second or so. */
+    /** Removes expired fences. Call it about once per second. */
     public void tick() {
         synchronized (writing) {
             decisions = decisions.forget(clock.wallMillis());
-            tell();
+            notifyListener();
         }
     }
 
@@ -216,8 +216,8 @@ public final class FenceStore {
         return stamps.next(clock.wallMillis(), before == null ? null : before.stamp());
     }
 
-    private void replace(List<Decision> news) throws IOException {
-        Decisions next = decisions.merge(news).forget(clock.wallMillis());
+    private void replace(List<Decision> updates) throws IOException {
+        Decisions next = decisions.merge(updates).forget(clock.wallMillis());
         if (!next.equals(decisions)) {
             byte[] bytes = new DecisionList(clock.wallMillis(), next.all()).encode();
             if (next.size() > decisions.size() && (next.size() > MAX_DECISIONS || bytes.length > MAX_BYTES)) {
@@ -226,13 +226,13 @@ public final class FenceStore {
             file.write(bytes);
             decisions = next;
         }
-        tell();
+        notifyListener();
     }
 
-    private void tell() {
+    private void notifyListener() {
         Fences now = Fences.of(inForce().stream().map(Decision::key).toList());
-        if (!now.equals(told)) {
-            told = now;
+        if (!now.equals(lastNotified)) {
+            lastNotified = now;
             listener.accept(now);
         }
     }

@@ -2,7 +2,7 @@ package io.pharos.nameserver.fence;
 
 import java.io.IOException;
 
-/** There would be too many decisions. The message says the bounds and what to do; it holds no path. */
+/** Thrown when there would be too many decisions. The message gives the limits and the remedy, but no path. */
 public final class FenceStoreFull extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -22,128 +22,131 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators ask for about writes, checked against what is registered. Blocks on the disk: not for an event loop.
- * Thread-safe.
+ * Validates operators' fence requests against the registered brokers and applies them. It blocks on disk I/O, so do not
+ * call it on an event loop. Thread-safe.
  *
- * <p>The stages complete when the decision is on disk and in the routes. A {@link RequestFailed}, thrown, names what is
- * wrong and what to do; then nothing has changed. Each change leaves an audit line.
+ * <p>The returned stages complete when the decision is persisted and applied to the routes. A thrown
+ * {@link RequestFailed} gives the problem and the remedy, and means that nothing changed. Each change writes an audit
+ * line.
  */
 public final class Fencing {
     private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
 
     private final FenceStore store;
     private final Routes routes;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
     /**
-     * Decides in a store whose changes the routes hear of.
+     * Creates an instance for a store whose changes are applied to the routes.
      *
-     * @param noise bounds the log lines of decisions that are not stored
+     * @param logLimiter rate-limits the log lines for decisions that cannot be stored
      */
-    public Fencing(FenceStore store, Routes routes, LogLimiter noise) {
+    public Fencing(FenceStore store, Routes routes, LogLimiter logLimiter) {
         this.store = store;
         this.routes = routes;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     /**
-     * Stops writes to a broker (205). A fence without an end that holds already stays as it is, with its reason.
+     * Stops writes to a broker (205). An active fence without expiry is kept unchanged, including its reason.
      *
      * @return number of the broker's topics
      */
     public CompletionStage<Integer> stopWrites(String brokerName, Decision.By by) {
-        String what = "stop-write";
-        FenceKey key = FenceKey.broker(registered(what, brokerName).cluster(), brokerName);
+        String operation = "stop-write";
+        FenceKey key = FenceKey.broker(registered(operation, brokerName).cluster(), brokerName);
         Decision current = store.get(key);
         if (!store.holds(key) || (current != null && current.expiresAtMillis() != null)) {
-            stop(what, key, by, "", null);
+            stop(operation, key, by, "", null);
         }
         return routes.topicsOn(brokerName);
     }
 
     /**
-     * Allows writes to a broker again (327), which may be away; fences of single topics go on.
+     * Allows writes to a broker again (327), even if it is offline. Topic fences stay active.
      *
      * @return number of the broker's topics
      */
     public CompletionStage<Integer> allowWrites(String brokerName, Decision.By by) {
-        String what = "lifting a stop-write";
-        List<FenceKey> keys = holding("", "", brokerName);
+        String operation = "lifting a stop-write";
+        List<FenceKey> keys = activeKeys("", "", brokerName);
         if (!keys.isEmpty()) {
-            allow(what, keys, by, "");
+            allow(operation, keys, by, "");
         } else if (routes.group(brokerName) == null) {
-            throw unknownBroker(what, brokerName);
+            throw unknownBroker(operation, brokerName);
         }
         return routes.topicsOn(brokerName);
     }
 
-    /** Sets a fence in the place of what was decided about its key; see {@link SetFence} for the result. */
+    /** Sets a fence, replacing any decision for its key. See {@link SetFence} for the result. */
     public CompletionStage<Integer> set(SetFence request, Decision.By by) {
-        String what = "SET_FENCE";
+        String operation = "SET_FENCE";
         String topic = orEmpty(request.topic());
         String brokerName = orEmpty(request.brokerName());
         String cluster = orEmpty(request.cluster());
         if (!brokerName.isEmpty()) {
-            Group group = registered(what, brokerName);
+            Group group = registered(operation, brokerName);
             if (!cluster.isEmpty() && !cluster.equals(group.cluster())) {
                 throw refused(
-                        what,
+                        operation,
                         "broker[" + Quoted.bounded(brokerName) + "] is in cluster[" + group.cluster()
                                 + "] and not in cluster[" + Quoted.bounded(cluster) + "]");
             }
             cluster = group.cluster();
         }
-        FenceKey key = checked(what, new FenceKey(topic, cluster, brokerName));
+        FenceKey key = checked(operation, new FenceKey(topic, cluster, brokerName));
         if (!key.isBroker() && !routes.has(topic, brokerName)) {
-            throw refused(what, key.shown() + " does not exist; see 'topicRoute' for the brokers that have a topic");
+            throw refused(
+                    operation, key.shown() + " does not exist; see 'topicRoute' for the brokers that have a topic");
         }
-        checkText(what, request.reason());
+        checkText(operation, request.reason());
         Long expiry = request.expiresAtMillis();
         if (expiry != null && expiry <= store.nowMillis()) {
             throw refused(
-                    what,
+                    operation,
                     "expiresAt[" + expiry + "] is not in the future: the clock of this name server says "
                             + store.nowMillis() + " (" + Instant.ofEpochMilli(store.nowMillis()) + ")");
         }
-        stop(what, key, by, request.reason(), expiry);
+        stop(operation, key, by, request.reason(), expiry);
         return affected(key);
     }
 
     /** Lifts one fence; see {@link SetFence} for the result. */
     public CompletionStage<Integer> lift(LiftFence request, Decision.By by) {
-        String what = "LIFT_FENCE";
+        String operation = "LIFT_FENCE";
         String topic = orEmpty(request.topic());
         String brokerName = orEmpty(request.brokerName());
         String cluster = orEmpty(request.cluster());
         String reason = orEmpty(request.reason());
-        // Without a cluster any will do, so that one that holds in the name of a broker that is away can be lifted.
+        // A missing cluster matches any cluster, so that the fence of an offline broker can be lifted.
         boolean anyCluster = cluster.isEmpty() && !brokerName.isEmpty();
-        FenceKey asked = checked(what, new FenceKey(topic, anyCluster ? "any" : cluster, brokerName));
-        checkText(what, reason);
-        List<FenceKey> keys = holding(topic, cluster, brokerName);
+        FenceKey requested = checked(operation, new FenceKey(topic, anyCluster ? "any" : cluster, brokerName));
+        checkText(operation, reason);
+        List<FenceKey> keys = activeKeys(topic, cluster, brokerName);
         if (keys.isEmpty()) {
-            String shown = anyCluster && topic.isEmpty() ? "broker[" + Quoted.bounded(brokerName) + "]" : asked.shown();
-            throw refused(what, "no fence holds on " + shown + "; see LIST_FENCES for those that do");
+            String shown =
+                    anyCluster && topic.isEmpty() ? "broker[" + Quoted.bounded(brokerName) + "]" : requested.shown();
+            throw refused(operation, "no fence holds on " + shown + "; see LIST_FENCES for those that do");
         }
-        allow(what, keys, by, reason);
+        allow(operation, keys, by, reason);
         return affected(keys.get(0));
     }
 
-    /** The fences that hold. */
+    /** Lists the active fences. */
     public DecisionList list() {
         return new DecisionList(store.nowMillis(), store.inForce());
     }
 
-    private void stop(String what, FenceKey key, Decision.By by, String reason, @Nullable Long expiresAtMillis) {
+    private void stop(String operation, FenceKey key, Decision.By by, String reason, @Nullable Long expiresAtMillis) {
         Decision before = store.get(key);
         try {
             audit(before, store.stop(key, by, reason, expiresAtMillis));
         } catch (IOException failure) {
-            throw notStored(what + " of " + key.shown(), failure);
+            throw notStored(operation + " of " + key.shown(), failure);
         }
     }
 
-    private void allow(String what, List<FenceKey> keys, Decision.By by, String reason) {
+    private void allow(String operation, List<FenceKey> keys, Decision.By by, String reason) {
         List<@Nullable Decision> before =
                 keys.stream().<@Nullable Decision>map(store::get).toList();
         try {
@@ -152,12 +155,12 @@ public final class Fencing {
                 audit(before.get(i), lifted.get(i));
             }
         } catch (IOException failure) {
-            throw notStored(what + " of " + keys.get(0).shown(), failure);
+            throw notStored(operation + " of " + keys.get(0).shown(), failure);
         }
     }
 
-    /** The keys of fences that hold; an empty cluster stands for any when a broker is named. */
-    private List<FenceKey> holding(String topic, String cluster, String brokerName) {
+    /** Returns the keys of matching active fences. With a broker name, an empty cluster matches any cluster. */
+    private List<FenceKey> activeKeys(String topic, String cluster, String brokerName) {
         return store.inForce().stream()
                 .map(Decision::key)
                 .filter(key -> key.topic().equals(topic)
@@ -175,26 +178,26 @@ public final class Fencing {
                         key.isEverywhere() ? brokers : (Integer) (routes.has(key.topic(), key.brokerName()) ? 1 : 0));
     }
 
-    private Group registered(String what, String brokerName) {
+    private Group registered(String operation, String brokerName) {
         Group group = routes.group(brokerName);
         if (group == null) {
-            throw unknownBroker(what, brokerName);
+            throw unknownBroker(operation, brokerName);
         }
         return group;
     }
 
-    private static FenceKey checked(String what, FenceKey key) {
+    private static FenceKey checked(String operation, FenceKey key) {
         String problem = key.problem();
         if (problem != null) {
-            throw refused(what, problem);
+            throw refused(operation, problem);
         }
         return key;
     }
 
-    private static void checkText(String what, String reason) {
+    private static void checkText(String operation, String reason) {
         String problem = Decision.textProblem("reason", reason, Decision.MAX_REASON);
         if (problem != null) {
-            throw refused(what, problem);
+            throw refused(operation, problem);
         }
     }
 
@@ -207,26 +210,27 @@ public final class Fencing {
                 after.shown());
     }
 
-    /** What the disk said goes to the log alone: it names paths of this machine. */
-    private RequestFailed notStored(String what, IOException failure) {
-        if (noise.allows()) {
-            LOG.error("fence not stored request=[{}]", what, failure);
+    /** The I/O error goes only to the log, because it contains local paths. */
+    private RequestFailed notStored(String operation, IOException failure) {
+        if (logLimiter.allows()) {
+            LOG.error("fence not stored request=[{}]", operation, failure);
         }
         return new RequestFailed(
                 ResponseCode.SYSTEM_ERROR,
-                what + " refused: "
+                operation + " refused: "
                         + (failure instanceof FenceStoreFull full
                                 ? full.getMessage()
                                 : "it could not be stored, see the log of the name server"));
     }
 
-    private static RequestFailed unknownBroker(String what, String brokerName) {
+    private static RequestFailed unknownBroker(String operation, String brokerName) {
         return refused(
-                what, "broker[" + Quoted.bounded(brokerName) + "] is not registered; see 'clusterList' for the names");
+                operation,
+                "broker[" + Quoted.bounded(brokerName) + "] is not registered; see 'clusterList' for the names");
     }
 
-    private static RequestFailed refused(String what, String why) {
-        return new RequestFailed(ResponseCode.SYSTEM_ERROR, what + " refused: " + why);
+    private static RequestFailed refused(String operation, String why) {
+        return new RequestFailed(ResponseCode.SYSTEM_ERROR, operation + " refused: " + why);
     }
 
     private static String orEmpty(@Nullable String text) {

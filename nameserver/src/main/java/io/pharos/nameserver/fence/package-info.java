@@ -1,6 +1,6 @@
 /**
- * What operators decide about writes: apart from what brokers register, on disk before it is answered, and exchanged with
- * fellow name servers. Who decides last, decides.
+ * Write fences that operators set. They are independent of broker registrations, persisted before they are
+ * acknowledged, and exchanged with peer name servers. The last writer wins.
  */
 @NullMarked
 package io.pharos.nameserver.fence;

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What brokers say of themselves and operators of brokers and topics, apart from registrations. */
+/** Handles broker and topic requests other than broker registration. */
 final class BrokerHandlers {
     private final Routes routes;
     private final Ownership owners;
@@ -41,23 +41,23 @@ final class BrokerHandlers {
 
     Reply dataVersion(QueryDataVersion request, Exchange exchange) {
         owners.check("QUERY_DATA_VERSION", request.brokerName(), exchange.credential());
-        DataVersion held = routes.dataVersion(request.clusterName(), request.brokerAddr());
+        DataVersion stored = routes.dataVersion(request.clusterName(), request.brokerAddr());
         routes.heartbeat(
                 request.clusterName(),
                 request.brokerAddr(),
                 exchange.connection().id());
-        if (held == null) {
+        if (stored == null) {
             return Reply.ok(new QueryDataVersion.Answer(true).toExt());
         }
-        boolean changed = !request.body().hasRemaining() || !held.equals(DataVersionCodec.decode(request.body()));
-        return Reply.ok(new QueryDataVersion.Answer(changed).toExt(), DataVersionCodec.encode(held));
+        boolean changed = !request.body().hasRemaining() || !stored.equals(DataVersionCodec.decode(request.body()));
+        return Reply.ok(new QueryDataVersion.Answer(changed).toExt(), DataVersionCodec.encode(stored));
     }
 
     CompletionStage<Reply> unregister(UnregisterBroker request, Exchange exchange) {
         owners.check("UNREGISTER_BROKER", request.brokerName(), exchange.credential());
-        BrokerIdentity leaver = new BrokerIdentity(
+        BrokerIdentity broker = new BrokerIdentity(
                 request.clusterName(), request.brokerName(), request.brokerId(), request.brokerAddr());
-        return routes.unregister(List.of(leaver), exchange.connection().id()).thenApply(done -> Reply.OK);
+        return routes.unregister(List.of(broker), exchange.connection().id()).thenApply(done -> Reply.OK);
     }
 
     CompletionStage<Reply> deleteTopic(DeleteTopic request, Exchange exchange) {

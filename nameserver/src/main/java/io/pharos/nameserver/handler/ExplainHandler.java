@@ -10,9 +10,9 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.remoting.access.AddressList;
 import org.jspecify.annotations.Nullable;
 
-/** Says why routes are answered as they are. Walks all brokers that have a topic: not for an event loop. */
+/** Explains route responses. It iterates over all brokers of a topic, so it must not run on an event loop. */
 final class ExplainHandler {
-    /** Longer names are refused unseen and not repeated. */
+    /** Longer names are rejected without a lookup and are not echoed in full. */
     private static final int MAX_TOPIC = 4_096;
 
     private final Routes routes;

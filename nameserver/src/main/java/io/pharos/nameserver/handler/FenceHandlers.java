@@ -14,7 +14,7 @@ import io.pharos.server.access.Who;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** Stopping and allowing writes. Blocks on the disk. */
+/** Handles requests that stop and allow writes. Blocks on disk I/O. */
 final class FenceHandlers {
     private final Fencing fencing;
     private final String run = UUID.randomUUID().toString();
@@ -53,7 +53,7 @@ final class FenceHandlers {
     }
 
     private static Decision.By by(Exchange exchange) {
-        Who who = Who.of(exchange);
-        return new Decision.By(who.peer(), who.credential());
+        Who caller = Who.of(exchange);
+        return new Decision.By(caller.peer(), caller.credential());
     }
 }

@@ -25,11 +25,11 @@ final class KvHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(KvHandlers.class);
 
     private final KvStore kv;
-    private final LogLimiter noise;
+    private final LogLimiter logLimiter;
 
-    KvHandlers(KvStore kv, LogLimiter noise) {
+    KvHandlers(KvStore kv, LogLimiter logLimiter) {
         this.kv = kv;
-        this.noise = noise;
+        this.logLimiter = logLimiter;
     }
 
     Reply put(PutKvConfig request, Exchange exchange) {
@@ -82,10 +82,10 @@ final class KvHandlers {
         }
     }
 
-    /** What the disk said goes to the log alone: it names paths of this machine. */
+    /** The I/O error goes only to the log, because it contains local paths. */
     private RequestFailed notStored(RequestSpec<?> spec, String namespace, String key, IOException failure) {
         String what = spec.name() + " of namespace[" + Quoted.bounded(namespace) + "] key[" + Quoted.bounded(key) + "]";
-        if (noise.allows()) {
+        if (logLimiter.allows()) {
             LOG.error("kv change not stored request=[{}]", what, failure);
         }
         return new RequestFailed(

@@ -57,18 +57,18 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The registry of a name server's requests: which handler answers what, and where it runs. */
+/** Maps each name server request to its handler and executor. */
 public final class NameServerRequestTable {
     private NameServerRequestTable() {}
 
     /**
-     * What requests are about.
+     * The components that the handlers use.
      *
-     * @param watch tells clients of changed routes
+     * @param watch notifies clients of route changes
      * @param fencing stops and allows writes to the routes
-     * @param fellows other name servers
-     * @param explaining what explanations of routes say beside them
-     * @param owners of brokers' names
+     * @param fellows the peer name servers
+     * @param explaining additional data for route explanations
+     * @param owners the owners of broker names
      */
     public record Subjects(
             Routes routes,
@@ -81,10 +81,10 @@ public final class NameServerRequestTable {
             Ownership owners) {}
 
     /**
-     * Where handlers run that block or take long; each bounded.
+     * The bounded executors for blocking or slow handlers.
      *
-     * @param decoding for a connection, what decodes its registrations one after the other
-     * @param admin one thread; for what blocks on the disk or is long
+     * @param decoding returns the executor that decodes a connection's registrations sequentially
+     * @param admin one thread for disk I/O and slow requests
      * @param watching one thread; for watch lists
      */
     public record Pools(LongFunction<Executor> decoding, Executor admin, Executor watching) {}
@@ -92,37 +92,37 @@ public final class NameServerRequestTable {
     /**
      * Builds the table.
      *
-     * @param registrations is told what came of each
-     * @param gates what stands before the handler of a request; null for nothing
-     * @param noise bounds the log lines of changes that are not stored
+     * @param registrations receives the outcome of each registration
+     * @param gates returns the access check that runs before a request's handler, or null if there is none
+     * @param logLimiter rate-limits the log lines for changes that cannot be stored
      */
     public static RequestTable of(
             Subjects subjects,
             Pools pools,
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter noise) {
-        return of(subjects, pools, registrations, gates, noise, () -> false);
+            LogLimiter logLimiter) {
+        return of(subjects, pools, registrations, gates, logLimiter, () -> false);
     }
 
-    /** The same for a name server that may host a controller. */
+    /** Builds the table for a name server that may host a controller. */
     public static RequestTable of(
             Subjects subjects,
             Pools pools,
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter noise,
+            LogLimiter logLimiter,
             BooleanSupplier lacksQuorum) {
-        return of(subjects, pools, registrations, gates, noise, lacksQuorum, OperatorCheck.NONE);
+        return of(subjects, pools, registrations, gates, logLimiter, lacksQuorum, OperatorCheck.NONE);
     }
 
-    /** The same with a check of the operators' rights. Not part of the public API. */
+    /** Builds the table with a check of the operators' permissions. Not part of the public API. */
     public static RequestTable of(
             Subjects subjects,
             Pools pools,
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter noise,
+            LogLimiter logLimiter,
             BooleanSupplier lacksQuorum,
             OperatorCheck check) {
 
@@ -132,10 +132,10 @@ public final class NameServerRequestTable {
         Executor admin = pools.admin();
         QueryHandlers query = new QueryHandlers(routes, config);
         BrokerHandlers broker = new BrokerHandlers(routes, subjects.owners());
-        KvHandlers store = new KvHandlers(kv, noise);
+        KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
         FenceHandlers fences = new FenceHandlers(subjects.fencing());
-        FellowHandlers others = new FellowHandlers(subjects.fellows());
+        PeerHandlers peers = new PeerHandlers(subjects.fellows());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
         WatchHandlers watches = new WatchHandlers(subjects.watch(), lacksQuorum);
         return new Changes(check, admin)
@@ -165,8 +165,8 @@ public final class NameServerRequestTable {
                         GetHasUnitSubUnunitTopicList.SPEC,
                         answering((request, on) -> query.unitTopics(UnitFilter.SUBSCRIBED_NOT_UNIT)))
                 .on(admin, ListFences.SPEC, answering((request, on) -> fences.list()))
-                .on(admin, GetDecisions.SPEC, answering((request, on) -> others.decisions(request)))
-                .on(admin, GetDivergence.SPEC, answering((request, on) -> others.divergence()))
+                .on(admin, GetDecisions.SPEC, answering((request, on) -> peers.decisions(request)))
+                .on(admin, GetDivergence.SPEC, answering((request, on) -> peers.divergence()))
                 .on(admin, ExplainRoute.SPEC, answering((request, on) -> explain.explain(request)))
                 .on(admin, GetKvListByNamespace.SPEC, answering((request, on) -> store.list(request)))
                 .on(admin, GetNamesrvConfig.SPEC, answering((request, on) -> settings.show()))
@@ -179,7 +179,7 @@ public final class NameServerRequestTable {
                 .build();
     }
 
-    /** The requests of the operator plane, each after the check of its sender's right. */
+    /** Adds the requests of the operator plane, each with a check of the sender's permission. */
     private record Changes(OperatorCheck check, Executor admin) {
         RequestTable.Builder of(
                 BrokerHandlers broker, FenceHandlers fences, KvHandlers store, ConfigHandlers settings) {

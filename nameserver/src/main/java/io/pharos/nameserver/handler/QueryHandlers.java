@@ -26,12 +26,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Questions that the published routes answer at once. */
+/** Handles queries that are served directly from the published routes. */
 final class QueryHandlers {
-    /** First release that reads standard JSON. Source: the original's {@code MQVersion.V4_9_4}. */
+    /** The first release that reads standard JSON. Source: Apache RocketMQ's {@code MQVersion.V4_9_4}. */
     private static final int FIRST_STANDARD_VERSION = 401;
 
-    /** Characters of a zone's name. */
+    /** The maximum length of a zone name in characters. */
     static final int MAX_ZONE = 255;
 
     private final Routes routes;
@@ -53,7 +53,7 @@ final class QueryHandlers {
                 request.revision());
     }
 
-    /** What a peer of a version means by the fields of a route query; a zone name that is too long is refused. */
+    /** Interprets the fields of a route query for the sender's version. Rejects a zone name that is too long. */
     static RouteQuery query(
             String topic, boolean acceptStandardJsonOnly, boolean zoneMode, @Nullable String zone, int version) {
         boolean strict = version >= FIRST_STANDARD_VERSION || acceptStandardJsonOnly;
@@ -61,7 +61,7 @@ final class QueryHandlers {
             return new RouteQuery(topic, strict, null);
         }
         if (zone.length() > MAX_ZONE) {
-            // Answers are kept by zone, and watched topics remember theirs.
+            // Responses are cached by zone, and each watch subscription stores its zone.
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR,
                     "header field __ZONE_NAME is [" + Quoted.bounded(zone) + "]; it may have " + MAX_ZONE

@@ -26,9 +26,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongFunction;
 
 /**
- * REGISTER_BROKER (103). What says the same as last time is answered on the event loop; anything else is decoded on
- * a bounded pool, one after the other for each connection, and then applied. The pool's thread waits for that, so that
- * its bound holds for all that wait, decoded or not.
+ * Handles REGISTER_BROKER (103). An unchanged registration is handled on the event loop. Any other is decoded on a
+ * bounded pool, sequentially per connection, and then applied. The pool thread waits until it is applied, so the pool's
+ * bound covers all pending registrations, decoded or not.
  */
 final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final Routes routes;
@@ -64,17 +64,17 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             observer.registered(Outcome.UNCHANGED, request.body().remaining());
             return CompletableFuture.completedFuture(reply(same));
         }
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
+        CompletableFuture<Reply> response = new CompletableFuture<>();
         try {
-            decoding.apply(connection).execute(() -> apply(request, exchange, header, answer));
+            decoding.apply(connection).execute(() -> apply(request, exchange, header, response));
         } catch (RejectedExecutionException full) {
-            refuse(request, header.identity(), connection, full, answer);
+            refuse(request, header.identity(), connection, full, response);
         }
-        return answer;
+        return response;
     }
 
     private void apply(
-            RegisterBroker request, Exchange exchange, RegistrationHeader header, CompletableFuture<Reply> answer) {
+            RegisterBroker request, Exchange exchange, RegistrationHeader header, CompletableFuture<Reply> response) {
         long connection = exchange.connection().id();
         try {
             RegistrationDecoder.Decoded decoded =
@@ -84,9 +84,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
                     .toCompletableFuture()
                     .join();
             observer.registered(Outcome.CHANGED, request.body().remaining());
-            answer.complete(reply(result));
+            response.complete(reply(result));
         } catch (RuntimeException failure) {
-            refuse(request, header.identity(), connection, failure, answer);
+            refuse(request, header.identity(), connection, failure, response);
         }
     }
 
@@ -95,9 +95,9 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             BrokerIdentity identity,
             long connection,
             RuntimeException failure,
-            CompletableFuture<Reply> answer) {
+            CompletableFuture<Reply> response) {
         observer.registered(Outcome.REFUSED, request.body().remaining());
-        routes.refused(identity, connection).whenComplete((done, ignored) -> answer.completeExceptionally(failure));
+        routes.refused(identity, connection).whenComplete((done, ignored) -> response.completeExceptionally(failure));
     }
 
     private RegistrationDecoder.Decoded decode(RegisterBroker request, int version, BrokerIdentity identity) {
@@ -122,12 +122,12 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     }
 
     private Reply reply(RegistrationResult result) {
-        RegisterBroker.Answer answer = new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress());
+        RegisterBroker.Answer response = new RegisterBroker.Answer(result.haServerAddress(), result.masterAddress());
         if (!config.live().returnOrderTopicConfigToBroker()) {
-            return Reply.ok(answer.toExt());
+            return Reply.ok(response.toExt());
         }
         return kv.encoded(KvStore.ORDER_TOPICS)
-                .map(table -> Reply.ok(answer.toExt(), table))
-                .orElseGet(() -> Reply.ok(answer.toExt()));
+                .map(table -> Reply.ok(response.toExt(), table))
+                .orElseGet(() -> Reply.ok(response.toExt()));
     }
 }

@@ -1,22 +1,22 @@
 package io.pharos.nameserver.handler;
 
-/** Told what came of each registration. Called on event loops and workers: thread-safe, never blocks. */
+/** Receives the outcome of each registration. Runs on event loops and workers; must be thread-safe and not block. */
 @FunctionalInterface
 public interface RegistrationObserver {
     /**
-     * One more.
+     * Records one registration.
      *
-     * @param bodyBytes of the registration's body as received
+     * @param bodyBytes the size of the body as received
      */
     void registered(Outcome outcome, int bodyBytes);
 
-    /** What came of a registration. */
+    /** The outcome of a registration. */
     enum Outcome {
-        /** It says what the broker's last one said: its deadline moved and nothing else. */
+        /** It equals the broker's previous registration; only the deadline was extended. */
         UNCHANGED,
-        /** It was read and applied. */
+        /** It was decoded and applied. */
         CHANGED,
-        /** Nothing of it was applied. */
+        /** It was rejected; nothing was applied. */
         REFUSED
     }
 }

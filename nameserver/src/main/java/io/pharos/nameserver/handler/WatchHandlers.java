@@ -9,7 +9,7 @@ import io.pharos.protocol.route.WatchList;
 import io.pharos.remoting.Exchange;
 import java.util.function.BooleanSupplier;
 
-/** The two requests of route watch. Long lists take their time. */
+/** Handles the two route watch requests. Long watch lists are slow to process. */
 final class WatchHandlers {
     private final RouteWatch watch;
     private final BooleanSupplier lacksQuorum;

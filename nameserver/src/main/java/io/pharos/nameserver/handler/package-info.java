@@ -1,6 +1,6 @@
 /**
- * One handler per request of a name server. Each turns a typed request into a call of routes, store or configuration,
- * and its result into the answer; none holds state of its own.
+ * The request handlers of a name server. Each turns a typed request into a call to the routes, a store or the
+ * configuration, and turns the result into the response. Handlers are stateless.
  */
 @NullMarked
 package io.pharos.nameserver.handler;

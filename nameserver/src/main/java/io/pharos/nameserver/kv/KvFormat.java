@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The JSON of {@code kvConfig.json}: {@code {"configTable":{"<namespace>":{"<key>":"<value>"}}}}. Source: the
- * original's {@code KVConfigSerializeWrapper}.
+ * The JSON of {@code kvConfig.json}: {@code {"configTable":{"<namespace>":{"<key>":"<value>"}}}}. Source: Apache
+ * RocketMQ's {@code KVConfigSerializeWrapper}.
  */
 final class KvFormat {
     private static final String TABLE = "configTable";
@@ -45,9 +45,9 @@ final class KvFormat {
     }
 
     /**
-     * Reads a table; null values are left out, because the original writes none and could not serve them.
+     * Reads a table. Null values are skipped, because Apache RocketMQ neither writes nor serves them.
      *
-     * @throws IOException says what is wrong with the bytes
+     * @throws IOException if the content is malformed; the message says why
      */
     Map<String, Map<String, String>> decode(byte[] bytes) throws IOException {
         Map<String, Map<String, String>> table = new TreeMap<>();

@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Values by namespace and key, on disk in the original's {@code kvConfig.json} before a change is visible or answered.
+ * Stores values by namespace and key. A change is persisted in Apache RocketMQ's {@code kvConfig.json} before it
+ * becomes visible or is acknowledged.
  *
- * <p>Thread-safe. Reads take one immutable snapshot and never wait; changes exclude each other and block on the disk. A
- * change that cannot be written leaves memory as it was. The whole store is bounded by {@link #MAX_BYTES}.
+ * <p>Thread-safe. Reads use an immutable snapshot and never wait. Changes are mutually exclusive and block on disk I/O.
+ * A failed write leaves the in-memory state unchanged. The size is limited by {@link #MAX_BYTES}.
  */
 public final class KvStore {
-    /** Bound of the encoded store; what would exceed it is refused. */
+    /** The maximum size of the encoded store. A change that would exceed it is rejected. */
     public static final int MAX_BYTES = 16 * 1024 * 1024;
 
     /** The namespace of order configuration: topic to {@code broker:queues;broker:queues}. */
@@ -32,7 +33,7 @@ public final class KvStore {
 
     private final GenerationalFile file;
     private final KvFormat format;
-    private final List<String> damage;
+    private final List<String> corruptFiles;
     private final Object writing = new Object();
 
     /** Deeply immutable; replaced under {@link #writing}. */
@@ -42,18 +43,18 @@ public final class KvStore {
     private volatile Consumer<String> listener = namespace -> {};
 
     private KvStore(
-            GenerationalFile file, KvFormat format, Map<String, Map<String, String>> table, List<String> damage) {
+            GenerationalFile file, KvFormat format, Map<String, Map<String, String>> table, List<String> corruptFiles) {
         this.file = file;
         this.format = format;
         this.table = frozen(table);
-        this.damage = List.copyOf(damage);
+        this.corruptFiles = List.copyOf(corruptFiles);
     }
 
     /**
-     * Loads the store, taking over a file that the original wrote. Damaged files are set aside and logged.
+     * Loads the store, also from a file that Apache RocketMQ wrote. Corrupt files are moved aside and logged.
      *
-     * @param path of {@code kvConfig.json}; its folder is created at the first change
-     * @throws IOException when files are there that cannot be read at all; names file and reason
+     * @param path the path of {@code kvConfig.json}; its directory is created at the first change
+     * @throws IOException if existing files cannot be read at all; the message names the file and the reason
      */
     public static KvStore open(Path path, FileOps ops) throws IOException {
         KvFormat format = new KvFormat();
@@ -76,9 +77,9 @@ public final class KvStore {
         return new KvStore(file, format, table, loaded.problems());
     }
 
-    /** One sentence per damaged file that was met on loading. */
+    /** One message for each corrupt file found during loading. */
     public List<String> damage() {
-        return damage;
+        return corruptFiles;
     }
 
     /** The value, if there is one. */
@@ -86,16 +87,16 @@ public final class KvStore {
         return Optional.ofNullable(table.getOrDefault(namespace, Map.of()).get(key));
     }
 
-    /** All of a namespace, possibly emptied; nothing when the namespace was never used. Immutable. */
+    /** Returns the immutable entries of a namespace, which may be none. Empty if the namespace was never used. */
     public Optional<Map<String, String>> namespace(String namespace) {
         return Optional.ofNullable(table.get(namespace));
     }
 
     /**
-     * A namespace as a {@link KvTable} body; nothing when the namespace was never used. Kept until the namespace
-     * changes, because brokers get one with each registration.
+     * Returns a namespace as a {@link KvTable} body, or empty if the namespace was never used. The body is cached until
+     * the namespace changes, because each registration response carries one.
      *
-     * @return shared, not to be written to
+     * @return a shared array that must not be modified
      */
     public Optional<byte[]> encoded(String namespace) {
         Map<String, String> entries = table.get(namespace);
@@ -111,10 +112,10 @@ public final class KvStore {
     }
 
     /**
-     * Sets who hears of changes; nobody did before.
+     * Sets the change listener.
      *
-     * @param value is given the namespace on the changing thread, when the change is on disk and visible and before
-     *     {@link #put} or {@link #delete} ends; changes wait for it, so it sees them in their order
+     * @param value receives the namespace on the changing thread, after the change is persisted and visible and before
+     *     {@link #put} or {@link #delete} returns; it therefore sees changes in order
      */
     public void onChange(Consumer<String> value) {
         listener = value;
@@ -128,7 +129,7 @@ public final class KvStore {
     /**
      * Adds or replaces a value.
      *
-     * @return the value before
+     * @return the previous value
      * @throws KvStoreFull when the store would be too large, which leaves the old value
      * @throws IOException when it cannot be stored, which leaves the old value; names file and reason
      */
@@ -149,7 +150,7 @@ public final class KvStore {
     /**
      * Removes a value; the namespace stays, possibly empty. Does nothing when there is none.
      *
-     * @return the value before
+     * @return the previous value
      * @throws IOException when it cannot be stored, which leaves the value; names file and reason
      */
     public Optional<String> delete(String namespace, String key) throws IOException {
@@ -177,8 +178,8 @@ public final class KvStore {
         table = frozen(changed);
     }
 
-    /** Entries and what they are encoded; the entries of an unchanged namespace stay the same object. */
-    @SuppressWarnings("ArrayRecordComponent") // Compared by its entries alone.
+    /** Entries with their encoding. The entries of an unchanged namespace remain the same object. */
+    @SuppressWarnings("ArrayRecordComponent") // Only its entries are compared.
     private record Encoded(Map<String, String> entries, byte[] body) {}
 
     private static boolean isValid(KvFormat format, byte[] bytes) {

@@ -2,7 +2,9 @@ package io.pharos.nameserver.kv;
 
 import java.io.IOException;
 
-/** A change would outgrow {@link KvStore#MAX_BYTES}. The message says by how much and what to do; it holds no path. */
+/**
+ * Thrown when a change would exceed {@link KvStore#MAX_BYTES}. The message gives the sizes and the remedy, but no path.
+ */
 public final class KvStoreFull extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 /**
- * The key-value store that operators fill through a name server, order configuration above all. It is durable before it
- * answers, and its file is the original's, so that either server can take it over from the other.
+ * The name server's key-value store, mainly used for order configuration. A change is durable before it is
+ * acknowledged. The file has Apache RocketMQ's format, so either server can read the other's file.
  */
 @NullMarked
 package io.pharos.nameserver.kv;

@@ -3,16 +3,16 @@ package io.pharos.nameserver.route;
 import io.pharos.protocol.frame.Quoted;
 
 /**
- * Who a broker says it is.
+ * The identity that a broker registers.
  *
- * @param cluster name
- * @param brokerName name of its group
+ * @param cluster the cluster name
+ * @param brokerName the name of the broker group
  * @param brokerId 0 is the master
- * @param address {@code host:port} under which clients reach it
+ * @param address the {@code host:port} that clients connect to
  */
 public record BrokerIdentity(String cluster, String brokerName, long brokerId, String address) {
 
-    /** The identity as remarks and log lines show it; remote text is bounded. */
+    /** Formats the identity for remarks and log lines. Remote text is truncated. */
     String shown() {
         return "broker[" + Quoted.bounded(brokerName) + "] id " + brokerId + " at " + Quoted.bounded(address)
                 + " of cluster[" + Quoted.bounded(cluster) + "]";

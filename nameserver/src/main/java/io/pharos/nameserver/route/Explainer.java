@@ -18,32 +18,37 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Puts into words what {@link RouteDecision} decides: the answer is not worked out again here. What is told beside it,
- * of connections, signs of life and who set a fence, is as of a moment later. Thread-safe.
+ * Describes a {@link RouteDecision} without computing the route again. The additional data about connections, liveness
+ * and fence authors is read slightly later than the route. Thread-safe.
  */
 final class Explainer {
     private final LiveBrokers live;
-    private final Departures departures;
-    private final Absences absences;
+    private final RemovalHistory history;
+    private final MissingTopicDiagnoser diagnoser;
     private final ExplanationSources sources;
     private final Clock clock;
 
-    Explainer(LiveBrokers live, Departures departures, Absences absences, ExplanationSources sources, Clock clock) {
+    Explainer(
+            LiveBrokers live,
+            RemovalHistory history,
+            MissingTopicDiagnoser diagnoser,
+            ExplanationSources sources,
+            Clock clock) {
         this.live = live;
-        this.departures = departures;
-        this.absences = absences;
+        this.history = history;
+        this.diagnoser = diagnoser;
         this.sources = sources;
         this.clock = clock;
     }
 
     /**
-     * Explains.
+     * Builds the explanation.
      *
-     * @param decision what the answer is made of
-     * @param ready whether answers about the topic are given already
-     * @param revision of the answer
+     * @param decision the decision that the route response is built from
+     * @param ready whether queries for the topic are already served
+     * @param revision the revision of the route response
      */
-    RouteExplanation explain(ExplainRoute question, RouteDecision decision, boolean ready, String revision) {
+    RouteExplanation explain(ExplainRoute request, RouteDecision decision, boolean ready, String revision) {
         long now = clock.monotonicNanos();
         List<RouteDecision.Part> parts = decision.parts();
         if (parts.size() > RouteExplanation.MAX_BROKERS) {
@@ -51,13 +56,13 @@ final class Explainer {
             parts.sort(Comparator.comparing(RouteDecision.Part::isWritable));
             parts = parts.subList(0, RouteExplanation.MAX_BROKERS);
         }
-        List<RouteExplanation.Left> left = departures.of(question.topic()).stream()
-                .map(departure -> left(departure, now))
+        List<RouteExplanation.Left> left = history.of(request.topic()).stream()
+                .map(removal -> left(removal, now))
                 .toList();
         return new RouteExplanation(
-                question,
+                request,
                 clock.wallMillis(),
-                outcome(question, decision, ready),
+                outcome(request, decision, ready),
                 revision,
                 decision.topic().orderConf(),
                 parts.stream().map(part -> broker(decision, part, now)).toList(),
@@ -65,10 +70,10 @@ final class Explainer {
                 left);
     }
 
-    private Outcome outcome(ExplainRoute question, RouteDecision decision, boolean ready) {
-        Absence absence = decision.parts().isEmpty() ? absences.of(question.topic()) : null;
+    private Outcome outcome(ExplainRoute request, RouteDecision decision, boolean ready) {
+        MissingTopicReason absence = decision.parts().isEmpty() ? diagnoser.of(request.topic()) : null;
         String cause = absence == null ? null : word(absence.cause());
-        String address = question.clientAddress();
+        String address = request.clientAddress();
         String key = address == null ? null : sources.refusedBy(address);
         if (key != null) {
             return new Outcome(
@@ -190,21 +195,21 @@ final class Explainer {
             return new RouteExplanation.Member(member.id(), member.address(), "gone", null, null, null, null);
         }
         boolean restored = broker.restored();
-        String heard = broker.suspect() ? "suspect" : "live";
+        String status = broker.suspect() ? "suspect" : "live";
         Long connection = restored ? null : (Long) broker.connection();
         return new RouteExplanation.Member(
                 member.id(),
                 member.address(),
-                restored ? "restored" : heard,
-                restored ? null : (Long) millis(broker.silentNanos(now)),
+                restored ? "restored" : status,
+                restored ? null : (Long) millis(broker.idleNanos(now)),
                 millis(broker.leftNanos(now)),
                 connection,
                 connection == null ? null : sources.peer(connection));
     }
 
-    private static RouteExplanation.Left left(Departure departure, long now) {
+    private static RouteExplanation.Left left(TopicRemoval removal, long now) {
         return new RouteExplanation.Left(
-                departure.cluster(), departure.brokerName(), word(departure.why()), millis(now - departure.atNanos()));
+                removal.cluster(), removal.brokerName(), word(removal.why()), millis(now - removal.atNanos()));
     }
 
     private static String word(Enum<?> value) {

@@ -4,22 +4,22 @@ import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.FenceKey;
 import org.jspecify.annotations.Nullable;
 
-/** What an explanation says that routes do not know. Thread-safe; never blocks. */
+/** Supplies the data of a route explanation that is not in the routes. Thread-safe; never blocks. */
 public interface ExplanationSources {
 
-    /** The decision by which writes are stopped; null when none holds. */
+    /** Returns the active fence with this key, or null if there is none. */
     @Nullable
     Decision fence(FenceKey key);
 
-    /** Where a connection comes from; null when it is not open. */
+    /** Returns the remote address of a connection, or null if it is closed. */
     @Nullable
     String peer(long connectionId);
 
     /**
-     * Whether a client may not query routes.
+     * Checks whether a client may query routes.
      *
      * @param address {@code ip} or {@code ip:port}
-     * @return the key of the configuration by which it is refused; null when it may
+     * @return the configuration key that rejects the client, or null if the client is allowed
      */
     @Nullable
     String refusedBy(String address);

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Where operators stopped writes: apart from what brokers register, so it outlives any registration and the absence of
- * what it is about. Immutable.
+ * The active write fences. They are independent of registrations, so they outlive any registration and also the removal
+ * of their broker or topic. Immutable.
  *
- * @param brokers cluster and broker name of each that is fenced as a whole
+ * @param brokers the broker groups that are fenced as a whole
  * @param topics fence by topic
  */
 public record Fences(Set<Name> brokers, Map<String, TopicFence> topics) {
-    /** Writes are stopped nowhere. */
+    /** No fences. */
     public static final Fences NONE = new Fences(Set.of(), Map.of());
 
     /** Copies the collections. */
@@ -24,7 +24,7 @@ public record Fences(Set<Name> brokers, Map<String, TopicFence> topics) {
         topics = Map.copyOf(topics);
     }
 
-    /** What these keys stop, all at once. */
+    /** Combines the fences with these keys. */
     public static Fences of(Collection<FenceKey> keys) {
         Set<Name> brokers = new HashSet<>();
         Set<String> everywhere = new HashSet<>();
@@ -54,8 +54,8 @@ public record Fences(Set<Name> brokers, Map<String, TopicFence> topics) {
     /**
      * Key of a broker group.
      *
-     * @param cluster name
-     * @param brokerName name
+     * @param cluster the cluster name
+     * @param brokerName the name of the broker group
      */
     public record Name(String cluster, String brokerName) {}
 }

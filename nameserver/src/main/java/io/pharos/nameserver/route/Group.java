@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A broker group as published: its members and what holds for all of them. Deeply immutable. */
+/** A published broker group: its members and their shared properties. Deeply immutable. */
 public final class Group {
     private static final long MASTER = 0;
     private static final long MEMBER_BYTES = 2_000;
@@ -21,12 +21,12 @@ public final class Group {
     private final boolean hasFilterServers;
 
     /**
-     * Creates a value. Zone and acting master are what the member with the smallest id registered; one without a role
-     * has a say only among its like.
+     * Creates a group. The zone and the acting master flag come from the member with the smallest id. A member without
+     * a role counts only if no member has a role.
      *
      * @param members in any order, ids and addresses unique
      * @param fenced whether an operator stopped writes to it
-     * @param suspect whether its master has fallen silent
+     * @param suspect whether its master is unresponsive
      */
     Group(String cluster, String name, List<Member> members, boolean fenced, boolean suspect) {
         List<Member> sorted = new ArrayList<>(members);
@@ -49,7 +49,7 @@ public final class Group {
                 members.stream().anyMatch(member -> !member.filterServers().isEmpty());
     }
 
-    /** What its members take of the heap, about, with all that is known about each. */
+    /** The estimated heap usage of its members and their state, in bytes. */
     long bytes() {
         long bytes = 0;
         for (Member member : members) {
@@ -74,7 +74,7 @@ public final class Group {
         return members;
     }
 
-    /** The group as answers show it. */
+    /** The group as it appears in responses. */
     public BrokerData data() {
         return data;
     }
@@ -84,7 +84,7 @@ public final class Group {
         return fenced;
     }
 
-    /** Whether its master has fallen silent. */
+    /** Whether its master is unresponsive. */
     public boolean suspect() {
         return suspect;
     }
@@ -98,7 +98,7 @@ public final class Group {
         return withId(MASTER) != null;
     }
 
-    /** Whether writes are out because a slave stands in for the master. */
+    /** Whether writes are disabled because a slave acts as the master. */
     boolean readOnlyWithoutMaster() {
         return data.enableActingMaster() && !hasMaster();
     }

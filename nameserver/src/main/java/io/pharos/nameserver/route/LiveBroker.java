@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One registration of one broker: from its first body over a connection until it is evicted, farewelled, replaced, or
- * its connection closes. A broker that registers over another connection or with another timeout gets a new object, so
- * whoever holds the old one can do nothing to the new.
+ * One registration of one broker. It lasts from the first body on a connection until the broker is evicted, unregisters
+ * or is replaced, or the connection closes. A broker that registers over another connection or with another timeout
+ * gets a new object, so a stale reference cannot affect the new registration.
  *
- * <p>Deadline and connection are moved by any thread without a lock; the rest belongs to the route writer. Once ended
- * it stays ended: a touch that comes after says so.
+ * <p>Any thread may update the deadline and the connection without a lock; the rest is owned by the route writer. An
+ * ended registration stays ended, and {@link #touch} then returns false.
  */
 final class LiveBroker {
-    /** Connection of a broker known from the warm-start copy; every real connection is newer. */
+    /** The connection id of a broker restored from the route snapshot. Every real connection is newer. */
     static final long NO_CONNECTION = 0;
 
     private static final long ENDED = Long.MIN_VALUE;
@@ -58,7 +58,7 @@ final class LiveBroker {
         applied = next;
     }
 
-    /** Whether it has fallen silent, though not for so long that it is gone. */
+    /** Whether the broker is unresponsive but has not timed out yet. */
     boolean suspect() {
         return suspect;
     }
@@ -68,20 +68,20 @@ final class LiveBroker {
         suspect = next;
     }
 
-    /** Writer only: the next body is applied in full even if it is the same. Returns the memory let go. */
+    /** Writer only: drops the cached bodies, so that the next body is applied in full even if it is unchanged. */
     void forgetBodies() {
         applied = applied.withoutBodies();
     }
 
     /**
-     * Whether a registration continues this one. A heartbeat may have moved this one to the same connection; its evidence
-     * about topics is of the connection before all the same.
+     * Whether a registration continues this one. It compares the connection of the registration, not that of the last
+     * heartbeat, because the evidence about removed topics is valid only for the former.
      */
     boolean isOf(BrokerIdentity other, long connectionId) {
         return identity.equals(other) && registeredOver == connectionId;
     }
 
-    /** Writer only: what is known about removed topics, which holds for one connection. */
+    /** Writer only: the evidence about removed topics, which is valid for one connection. */
     RemovalRule rule() {
         return rule;
     }
@@ -92,7 +92,8 @@ final class LiveBroker {
     }
 
     /**
-     * A sign of life over a connection; a newer connection becomes the registration's own, so that its loss is noticed.
+     * Extends the deadline after activity on a connection. A newer connection becomes the registration's connection, so
+     * that its loss is detected.
      *
      * @return false when the event is older than the registration, or the registration has ended
      */
@@ -118,34 +119,34 @@ final class LiveBroker {
         return false;
     }
 
-    /** How long ago its last registration or heartbeat was, but for time that was forgiven. */
-    long silentNanos(long nowNanos) {
+    /** The time since the last registration or heartbeat, excluding discounted pauses. */
+    long idleNanos(long nowNanos) {
         return applied.timeoutNanos() - leftNanos(nowNanos);
     }
 
-    /** Silence left before its deadline; negative when that has passed. */
+    /** The time until the deadline; negative if it has passed. */
     long leftNanos(long nowNanos) {
         long deadline = deadlineNanos.get();
         return deadline == ENDED ? 0 : deadline - nowNanos;
     }
 
-    /** Time that this process slept through does not count against the broker. */
-    void forgive(long sleptNanos, long nowNanos) {
+    /** Extends the deadline, because a pause of this process does not count toward the broker's timeout. */
+    void discountPause(long pausedNanos, long nowNanos) {
         long old = deadlineNanos.get();
         if (old != ENDED) {
-            long most = nowNanos + applied.timeoutNanos();
-            long moved = old + sleptNanos;
-            moveDeadline(real(moved - most < 0 ? moved : most));
+            long max = nowNanos + applied.timeoutNanos();
+            long moved = old + pausedNanos;
+            moveDeadline(real(moved - max < 0 ? moved : max));
         }
     }
 
-    /** Ends it if its deadline has passed and no touch comes between. */
-    boolean endIfSilent(long nowNanos) {
+    /** Ends the registration if its deadline has passed and no concurrent {@link #touch} extends it. */
+    boolean endIfExpired(long nowNanos) {
         long deadline = deadlineNanos.get();
         return deadline != ENDED && nowNanos - deadline >= 0 && deadlineNanos.compareAndSet(deadline, ENDED);
     }
 
-    /** Ends it whatever its deadline. */
+    /** Ends the registration regardless of its deadline. */
     void end() {
         deadlineNanos.set(ENDED);
     }
@@ -159,19 +160,19 @@ final class LiveBroker {
     }
 
     /**
-     * What was last applied.
+     * The last applied registration.
      *
-     * @param header of the registration
-     * @param version of its body
-     * @param timeoutNanos silence that ends it
-     * @param bodies whose repetition changes nothing, the latest last
+     * @param header its header
+     * @param version the data version of its body
+     * @param timeoutNanos the heartbeat timeout
+     * @param bodies the bodies that change nothing if they are repeated, the latest last
      */
     record Applied(RegistrationHeader header, DataVersion version, long timeoutNanos, List<KnownBody> bodies) {
         Applied {
             bodies = List.copyOf(bodies);
         }
 
-        boolean saysTheSame(RegistrationHeader other, ByteBuffer body) {
+        boolean matches(RegistrationHeader other, ByteBuffer body) {
             if (!header.equals(other)) {
                 return false;
             }

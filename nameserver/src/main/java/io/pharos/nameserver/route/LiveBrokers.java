@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The registrations that hold, by cluster and address. Entered and removed by the route writer, found by any thread. */
+/** The active registrations by cluster and address. Written by the route writer, read by any thread. */
 final class LiveBrokers {
     private final ConcurrentHashMap<Key, LiveBroker> brokers = new ConcurrentHashMap<>();
 
@@ -14,7 +14,7 @@ final class LiveBrokers {
         return brokers.get(new Key(cluster, address));
     }
 
-    /** Those whose connection this is. */
+    /** Returns the brokers that use this connection. */
     List<LiveBroker> over(long connectionId) {
         List<LiveBroker> found = new ArrayList<>();
         for (LiveBroker broker : brokers.values()) {

@@ -3,22 +3,24 @@ package io.pharos.nameserver.route;
 import java.time.Duration;
 
 /**
- * How closely the signs of life of brokers are followed. Immutable.
+ * The settings of broker failure detection. Immutable.
  *
- * @param probeAfter silence after which a broker is asked for a sign of life; zero: nobody is asked, nobody is suspect
- * @param suspectAfter silence after which a broker that used to answer is suspect; longer than probeAfter
- * @param disbelief for how long the silence of many brokers is put down to this server while it hears others; zero: never
+ * @param probeAfter the idle time after which a broker is probed; zero disables probes and suspicion
+ * @param suspectAfter the idle time after which a broker that used to respond is suspect; longer than
+ *     {@code probeAfter}
+ * @param disbelief how long this server assumes that it is isolated when many brokers are unresponsive while others
+ *     respond; zero disables isolation detection
  */
 public record Liveness(Duration probeAfter, Duration suspectAfter, Duration disbelief) {
-    /** As in the original: nobody is asked, and whoever is silent is gone at its deadline. */
+    /** The behavior of Apache RocketMQ: there are no probes, and an inactive broker is removed at its deadline. */
     public static final Liveness DEADLINES_ALONE = new Liveness(Duration.ZERO, Duration.ofSeconds(10), Duration.ZERO);
 
     boolean probes() {
         return !probeAfter.isZero();
     }
 
-    /** From the question to the suspicion. */
-    Duration patience() {
+    /** The time from a probe until the broker becomes suspect. */
+    Duration probeTimeout() {
         return probes() ? suspectAfter.minus(probeAfter) : suspectAfter.dividedBy(2);
     }
 }

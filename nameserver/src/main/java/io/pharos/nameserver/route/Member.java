@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id 0 is the master
  * @param address {@code host:port}
- * @param haServerAddress of its replication port; may be empty
+ * @param haServerAddress the replication address; may be empty
  * @param filterServers usually empty
- * @param zone that it registered; null for none
- * @param enableActingMaster that it registered; false before 5.0
- * @param restored known from the warm-start copy only: it has not registered since the start
+ * @param zone the registered zone; null if there is none
+ * @param enableActingMaster the registered flag; false for brokers before 5.0
+ * @param restored whether the broker comes from the route snapshot and has not registered since startup
  */
 public record Member(
         long id,

@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * News for the members of a broker group: the fields of NOTIFY_MIN_BROKER_ID_CHANGE (905).
+ * A notification for the members of a broker group: the fields of NOTIFY_MIN_BROKER_ID_CHANGE (905).
  *
- * @param receivers addresses to tell, each once
+ * @param receivers the addresses to notify, without duplicates
  * @param minBrokerId the new smallest id
  * @param minBrokerAddress its address
- * @param offlineBrokerAddress address of the broker that left; null when one came
- * @param haBrokerAddress replication address of the broker that came; null when one left
+ * @param offlineBrokerAddress the address of the broker that left; null if a broker joined
+ * @param haBrokerAddress the replication address of the broker that joined; null if a broker left
  */
 public record MinBrokerIdChange(
         List<String> receivers,
@@ -23,7 +23,7 @@ public record MinBrokerIdChange(
         receivers = List.copyOf(receivers);
     }
 
-    /** News of a broker that came, for the others; null when it is not the first of a group that had one. */
+    /** Returns the notification after a join, or null unless the broker lowers the group's existing smallest id. */
     static @Nullable MinBrokerIdChange afterJoin(RegistrationHeader header, @Nullable Group before, Group now) {
         BrokerIdentity identity = header.identity();
         Member first = before == null ? null : before.first();
@@ -38,8 +38,8 @@ public record MinBrokerIdChange(
                 receivers, identity.brokerId(), identity.address(), null, header.haServerAddress());
     }
 
-    /** News of a broker that left, for those who remain; null when none of them has a role. */
-    static @Nullable MinBrokerIdChange afterLeave(Group now, String leaver) {
+    /** Returns the notification after a broker left, or null if no remaining member has a role. */
+    static @Nullable MinBrokerIdChange afterLeave(Group now, String offlineAddress) {
         Member first = now.first();
         return first == null
                 ? null
@@ -47,7 +47,7 @@ public record MinBrokerIdChange(
                         now.members().stream().map(Member::address).toList(),
                         first.id(),
                         first.address(),
-                        leaver,
+                        offlineAddress,
                         null);
     }
 }

@@ -3,11 +3,11 @@ package io.pharos.nameserver.route;
 import java.util.function.BooleanSupplier;
 
 /**
- * The connection that an event came over. Ids ascend: a connection accepted later has the higher id, which is how late
- * events of an older connection are told from those of the current one.
+ * The connection that an event arrived on. A connection accepted later has a higher id, which distinguishes late events
+ * of an older connection from events of the current one.
  *
  * @param connectionId positive
- * @param open whether the connection is still there; asked on the writer's thread. False must be followed (or have been
- *     followed) by {@link Routes#connectionClosed}
+ * @param open whether the connection is still open; called on the writer's thread. If it returns false,
+ *     {@link Routes#connectionClosed} must be called or must have been called
  */
 public record Origin(long connectionId, BooleanSupplier open) {}

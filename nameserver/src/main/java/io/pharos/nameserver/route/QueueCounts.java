@@ -3,7 +3,7 @@ package io.pharos.nameserver.route;
 /**
  * Message queues over all topics and broker groups, as registered.
  *
- * @param revision of the routes at which they were counted
+ * @param revision the route revision at which they were counted
  * @param read queues that consumers read
  * @param write queues that producers write
  */

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registration must satisfy before any of it is applied. A refusal names the input and the rule. What names and
- * topics may be is {@link Names}' to say; the ranges of header fields are checked where the header is read.
+ * Validates a registration before any of it is applied. An error names the input and the rule. {@link Names} defines
+ * valid names; the ranges of header fields are checked when the header is decoded.
  */
 final class RegistrationCheck {
     private static final int MAX_QUEUES = 1 << 20;
@@ -29,7 +29,7 @@ final class RegistrationCheck {
     /**
      * Checks a registration.
      *
-     * @param filterServers null when it says nothing about them
+     * @param filterServers null if the registration has no such field
      */
     static void check(RegistrationHeader header, @Nullable List<String> filterServers) {
         BrokerIdentity identity = header.identity();
@@ -68,7 +68,7 @@ final class RegistrationCheck {
                 registration.dataVersion(), valid, registration.mappings(), registration.filterServers());
     }
 
-    /** The same rules for a topic that is announced apart from a registration. */
+    /** Applies the same rules to a topic that is registered individually. */
     static void checkTopic(String request, String topic, List<QueueData> queues) {
         String wrong = Names.registeredTopicProblem(topic);
         for (QueueData queue : queues) {

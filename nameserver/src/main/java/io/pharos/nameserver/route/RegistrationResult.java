@@ -3,10 +3,10 @@ package io.pharos.nameserver.route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registered broker is told.
+ * The data in the response to a registration.
  *
- * @param masterAddress of its group's master; null for the master itself and when there is none
- * @param haServerAddress of that master; null likewise
+ * @param masterAddress the address of the group's master; null if the caller is the master or there is none
+ * @param haServerAddress the master's replication address; null in the same cases
  */
 public record RegistrationResult(
         @Nullable String masterAddress, @Nullable String haServerAddress) {

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a registration: refused whole, or applied without its invalid topics.
- * The writer's alone; reads no clock, does no I/O.
+ * Rejects a registration as a whole, or applies it without its invalid topics. Owned by the route writer. It reads no
+ * clock and does no I/O.
  *
- * <p>Which registration an event belongs to is decided by the order of connections: an event that came over an older
- * connection than the registration's is late and does nothing, one over the same or a newer connection acts.
+ * <p>Events are ordered by connection. An event from a connection older than the registration's is stale and is
+ * ignored. An event from the same or a newer connection is applied.
  */
 final class RegistrationRules {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrationRules.class);
@@ -32,7 +32,7 @@ final class RegistrationRules {
         this.state = state;
     }
 
-    /** A broker announced itself. */
+    /** Applies a broker registration. */
     RegistrationResult register(
             RegistrationHeader header,
             Registration registration,
@@ -40,7 +40,7 @@ final class RegistrationRules {
             Origin origin,
             long nowNanos) {
         String brokerName = header.identity().brokerName();
-        List<TopicConfig> changed = state.held(brokerName).news(registration);
+        List<TopicConfig> changed = state.topicsOf(brokerName).changedTopics(registration);
         Registration valid = RegistrationCheck.withoutInvalidTopics(registration, changed, problem -> {
             if (state.log().refusals().allows()) {
                 LOG.warn(
@@ -52,7 +52,7 @@ final class RegistrationRules {
         if (valid.topics().size()
                 < registration.topics().size()) { // An incomplete registration is no evidence that a topic was deleted.
             refused(header.identity(), origin.connectionId());
-            changed = state.held(brokerName).news(valid);
+            changed = state.topicsOf(brokerName).changedTopics(valid);
         }
         return apply(header, valid, changed, body, origin, nowNanos);
     }
@@ -60,41 +60,41 @@ final class RegistrationRules {
     private RegistrationResult apply(
             RegistrationHeader header,
             Registration registration,
-            List<TopicConfig> news,
+            List<TopicConfig> updated,
             @Nullable KnownBody body,
             Origin origin,
             long nowNanos) {
         BrokerIdentity identity = header.identity();
         Group current = state.view().group(identity.brokerName());
-        HeldTopics before = state.held(identity.brokerName());
+        RegisteredTopics before = state.topicsOf(identity.brokerName());
         try {
             RegistrationCheck.check(header, registration.filterServers());
             checkOrder(identity, origin);
             checkConflict(identity, registration.dataVersion(), current);
-            checkRoom(header, registration, news, origin, nowNanos);
+            checkQuota(header, registration, updated, origin, nowNanos);
         } catch (RequestFailed refusal) {
             refused(identity, origin.connectionId());
             throw refusal;
         }
-        current = clearTheWay(identity, current);
+        current = removeReplaced(identity, current);
         Group next = joined(header, registration, current);
         boolean joins = current == null || !current.sameAs(next);
         if (joins) {
             state.view().putGroup(next);
         }
         LiveBroker broker = enter(header, origin, nowNanos);
-        HeldTopics topics = state.heldBy(identity.brokerName());
+        RegisteredTopics topics = state.mutableTopicsOf(identity.brokerName());
         if (topics != before) {
-            // What was held, if anything, has left with those who made way.
-            news = topics.news(registration);
+            // Any previous topics were removed with the brokers that this one replaces.
+            updated = topics.changedTopics(registration);
         }
         Set<String> changed = new HashSet<>();
         Set<String> removed = Set.of();
-        if (mayBringTopics(header, next)) {
-            HeldTopics.Changes merged = topics.merge(registration, news, state.view());
+        if (mayRegisterTopics(header, next)) {
+            RegisteredTopics.Changes merged = topics.merge(registration, updated, state.view());
             changed.addAll(merged.topics());
             if (identity.brokerId() == RouteState.MASTER) {
-                removed = leave(broker, next, registration, topics, merged, changed);
+                removed = removeMissingTopics(broker, next, registration, topics, merged, changed);
             }
         }
         state.publish(next, topics, joins ? topics.names() : changed);
@@ -116,13 +116,13 @@ final class RegistrationRules {
                         origin.connectionId());
             }
             if (state.settings().notifyMinBrokerIdChanged()) {
-                state.tell(MinBrokerIdChange.afterJoin(header, current, next));
+                state.notifyMembers(MinBrokerIdChange.afterJoin(header, current, next));
             }
         }
         return resultFor(identity, next);
     }
 
-    /** A body of this broker was refused, here or before it got here: it may have named topics. */
+    /** Records that a body of this broker was rejected, here or earlier. It may have listed topics. */
     void refused(BrokerIdentity identity, long connectionId) {
         LiveBroker broker = state.live().find(identity.cluster(), identity.address());
         if (broker != null && broker.connection() == connectionId) {
@@ -130,7 +130,7 @@ final class RegistrationRules {
         }
     }
 
-    /** What a broker of a group is told of its master. */
+    /** Builds the response that tells a broker about its group's master. */
     static RegistrationResult resultFor(BrokerIdentity identity, Group group) {
         Member master = identity.brokerId() == RouteState.MASTER ? null : group.withId(RouteState.MASTER);
         return master == null
@@ -174,45 +174,45 @@ final class RegistrationRules {
         }
     }
 
-    private void checkRoom(
+    private void checkQuota(
             RegistrationHeader header,
             Registration registration,
-            List<TopicConfig> news,
+            List<TopicConfig> updated,
             Origin origin,
             long nowNanos) {
         BrokerIdentity identity = header.identity();
         Group current = state.view().group(identity.brokerName());
         Group next = joined(header, registration, current);
-        long more = RegistrationRoom.more(current, next);
-        if (mayBringTopics(header, next)) {
-            more += state.room().more(state.held(identity.brokerName()), registration, news);
+        long more = RegistrationQuota.extraBytes(current, next);
+        if (mayRegisterTopics(header, next)) {
+            more += state.quota().extraBytes(state.topicsOf(identity.brokerName()), registration, updated);
         }
-        String full = state.room().problem(more);
+        String full = state.quota().problem(more);
         if (full != null) {
             LiveBroker known = state.live().find(identity.cluster(), identity.address());
             if (known != null && known.identity().equals(identity)) {
-                // It keeps what it has, and is there to be served.
+                // The broker is alive, so it keeps its existing routes.
                 known.touch(origin.connectionId(), nowNanos);
             }
             throw refusal(identity, full);
         }
     }
 
-    /** Ends what the new registration takes the place of; gives the group as it is then. */
-    private @Nullable Group clearTheWay(BrokerIdentity identity, @Nullable Group current) {
+    /** Ends the registrations that the new one replaces, and returns the resulting group. */
+    private @Nullable Group removeReplaced(BrokerIdentity identity, @Nullable Group current) {
         if (current != null && !current.cluster().equals(identity.cluster())) {
             for (Member member : current.members()) {
                 LiveBroker old = state.live().find(current.cluster(), member.address());
                 if (old != null) {
                     old.end();
-                    state.remove(old, Leave.OTHER_CLUSTER);
+                    state.remove(old, RemovalReason.OTHER_CLUSTER);
                 }
             }
         }
         LiveBroker own = state.live().find(identity.cluster(), identity.address());
         if (own != null && !own.identity().brokerName().equals(identity.brokerName())) {
             own.end();
-            state.remove(own, Leave.OTHER_NAME);
+            state.remove(own, RemovalReason.OTHER_NAME);
         }
         Group group = state.view().group(identity.brokerName());
         Member holder = group == null ? null : group.withId(identity.brokerId());
@@ -261,7 +261,7 @@ final class RegistrationRules {
                 identity.brokerName(),
                 members,
                 state.fences().holds(identity.cluster(), identity.brokerName()),
-                // A registration is a sign of life.
+                // A registration shows that the broker is alive.
                 current != null && current.suspect() && identity.brokerId() != RouteState.MASTER);
     }
 
@@ -298,23 +298,23 @@ final class RegistrationRules {
                 : Duration.ofMillis(millis).toNanos();
     }
 
-    /** The master brings topics; without one, the first slave of a group of 5.x brokers does. */
-    private static boolean mayBringTopics(RegistrationHeader header, Group group) {
+    /** Only the master may register topics. In a group of 5.x brokers without a master, the first slave may. */
+    private static boolean mayRegisterTopics(RegistrationHeader header, Group group) {
         long id = header.identity().brokerId();
         return id == RouteState.MASTER || (header.enableActingMaster() != null && group.isFirst(id));
     }
 
-    private Set<String> leave(
+    private Set<String> removeMissingTopics(
             LiveBroker broker,
             Group group,
             Registration registration,
-            HeldTopics topics,
-            HeldTopics.Changes changes,
+            RegisteredTopics topics,
+            RegisteredTopics.Changes changes,
             Set<String> changed) {
         Set<String> names = registration.topics().keySet();
         DataVersion version = registration.dataVersion();
-        if (!RemovalRule.isWhole(names, broker.identity())) {
-            // The rule remembers them: as the objects that are held anyway.
+        if (!RemovalRule.isComplete(names, broker.identity())) {
+            // The rule retains the names, so pass the canonical instances to save memory.
             Set<String> held = new HashSet<>();
             names.forEach(name -> held.add(state.view().canonical(name)));
             broker.rule()
@@ -329,7 +329,7 @@ final class RegistrationRules {
                 broker.rule().whole(version, names, topics.missingFrom(names), topics.unmappedBy(registration));
         for (String topic : removal.topics()) {
             topics.remove(topic);
-            state.remove(topic, group, Leave.UNANNOUNCED);
+            state.remove(topic, group, RemovalReason.UNANNOUNCED);
             if (state.log().topics().allows()) {
                 LOG.info(
                         "topic left broker=[{}] topic=[{}]",

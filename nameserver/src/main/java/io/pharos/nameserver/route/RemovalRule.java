@@ -7,43 +7,44 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which topics have left a master that no longer announces them.
+ * Decides which topics to remove because a master no longer registers them.
  *
- * <p>The wire does not say whether a registration is whole, one piece of a split one, or some changed topics. What
- * stock brokers (4.9.7, 5.5.0) do: every whole registration holds the {@link #isWhole sentinels}; changed topics come
- * with a new data version; the pieces of a split registration are disjoint, follow each other over one connection, and
- * all but the last have the same size. Over one connection nothing is lost but what this server refuses. So:
+ * <p>The protocol does not say whether a registration is complete, is one piece of a split registration, or lists only
+ * changed topics. Apache RocketMQ brokers (4.9.7, 5.5.0) behave as follows. Every complete registration contains the
+ * {@link #isComplete sentinel topics}. Changed topics come with a new data version. The pieces of a split registration
+ * are disjoint and consecutive on one connection, and all but the last have the same size. On one connection, only the
+ * bodies that this server rejects are lost. This gives these rules:
  *
  * <ul>
- *   <li>A body without all sentinels is a part: it only adds. What it names is not on its way out.
- *   <li>A body with all sentinels is whole, or a piece that has them all by chance. In the second case its sister pieces
- *       come between it and the next such body, and name topics that this one has not: from then on the connection
- *       counts as split and nothing is removed.
- *   <li>A topic that came alone with a version of its own and is not in the next such body was created and deleted in
- *       between, or was a last piece of one topic: nothing is decided by that body.
- *   <li>A topic that two such bodies in a row lack, and that nothing named in between, is gone: had it been in a sister
- *       piece, that piece would have come in between.
- *   <li>A refused body may have been a sister piece: all evidence starts anew.
+ *   <li>A body without all sentinels is partial and only adds topics. Its topics are not candidates for removal.
+ *   <li>A body with all sentinels is complete, or is a piece that happens to contain them all. In the second case, the
+ *       other pieces arrive before the next such body and list topics that this one lacks. The connection then counts
+ *       as split, and nothing is removed any more.
+ *   <li>If a topic arrived alone with its own version and is missing from the next such body, it was either created and
+ *       deleted in between or was a last piece with one topic. That body decides nothing.
+ *   <li>A topic is removed if two consecutive such bodies lack it and no body in between listed it. If it were in
+ *       another piece, that piece would have arrived in between.
+ *   <li>A rejected body may have been a piece, so all evidence is reset.
  * </ul>
  *
- * <p>The broker's count of changes would tell a deletion from a missing piece at once, but some releases count each piece
- * of a split registration as a change, and splitting can be switched on in a running broker. When in doubt a topic
- * stays. Owned by the route writer.
+ * <p>The broker's change counter could distinguish a deletion from a missing piece immediately. However, some releases
+ * count each piece of a split registration as a change, and splitting can be enabled in a running broker. When in
+ * doubt, a topic is kept. Owned by the route writer.
  */
 final class RemovalRule {
     private final Set<String> others = new HashSet<>();
     private final Set<String> alone = new HashSet<>();
     private Set<String> pending = Set.of();
     private Set<String> pendingMappings = Set.of();
-    private @Nullable DataVersion lastWhole;
+    private @Nullable DataVersion lastComplete;
     private boolean split;
-    private boolean lastWasWhole;
+    private boolean lastWasComplete;
 
-    /** The last whole body decided nothing: its repetition will. */
+    /** The last complete body decided nothing, so its repetition must be processed. */
     private boolean undecided;
 
-    /** Whether the topics hold all that every whole registration of a stock broker holds. */
-    static boolean isWhole(Collection<String> topics, BrokerIdentity identity) {
+    /** Whether the topics include the sentinels: those in every complete registration of an Apache RocketMQ broker. */
+    static boolean isComplete(Collection<String> topics, BrokerIdentity identity) {
         return topics.contains("SELF_TEST_TOPIC")
                 && topics.contains("BenchmarkTest")
                 && topics.contains("OFFSET_MOVED_EVENT")
@@ -55,24 +56,24 @@ final class RemovalRule {
     /**
      * A body without all sentinels was applied.
      *
-     * @param version of the body
-     * @param topics that it named
+     * @param version the data version of the body
+     * @param topics the topics in the body
      * @param added those of them that the broker did not have before
      * @param mapped those of them that came with a static mapping
      */
     void partial(DataVersion version, Set<String> topics, Set<String> added, Set<String> mapped) {
-        lastWasWhole = false;
-        if (split || lastWhole == null) {
-            // Before the first whole body there is nothing to tell its sister pieces from.
+        lastWasComplete = false;
+        if (split || lastComplete == null) {
+            // Other pieces can be recognized only by comparison with a complete body.
             return;
         }
         boolean namesMore = !added.isEmpty() || intersects(topics, pending) || intersects(topics, others);
-        if (lastWhole.equals(version) && namesMore) {
+        if (lastComplete.equals(version) && namesMore) {
             becomeSplit();
             return;
         }
         others.addAll(topics);
-        if (topics.size() == 1 && !lastWhole.equals(version)) {
+        if (topics.size() == 1 && !lastComplete.equals(version)) {
             alone.addAll(topics);
         } else {
             alone.removeAll(topics);
@@ -84,20 +85,20 @@ final class RemovalRule {
     /**
      * A body with all sentinels arrived.
      *
-     * @param version of the body
-     * @param topics that it names
-     * @param missing what the broker had and the body lacks
-     * @param unmapped what had a static mapping and is named without one
+     * @param version the data version of the body
+     * @param topics the topics in the body
+     * @param missing the broker's topics that the body lacks
+     * @param unmapped the topics that had a static mapping and are listed without one
      * @return what to remove
      */
     Removal whole(DataVersion version, Set<String> topics, Set<String> missing, Set<String> unmapped) {
         Set<String> elsewhere = without(others, topics);
-        boolean told = lastWhole != null && !elsewhere.isEmpty();
-        if (!split && told && !alone.containsAll(elsewhere)) {
+        boolean listedElsewhere = lastComplete != null && !elsewhere.isEmpty();
+        if (!split && listedElsewhere && !alone.containsAll(elsewhere)) {
             becomeSplit();
         }
         Removal removal = Removal.NOTHING;
-        if (told) {
+        if (listedElsewhere) {
             pending = Set.of();
             pendingMappings = Set.of();
         } else if (!split) {
@@ -106,43 +107,43 @@ final class RemovalRule {
             pending = without(missing, gone);
             pendingMappings = without(unmapped, removal.mappings());
         }
-        undecided = told && !split;
+        undecided = listedElsewhere && !split;
         others.clear();
         alone.clear();
-        lastWasWhole = true;
-        lastWhole = version;
+        lastWasComplete = true;
+        lastComplete = version;
         return removal;
     }
 
-    /** An operator deleted a topic: that it is missing later is no sign of a sister piece. */
+    /** Records that an operator deleted a topic, so that its later absence does not suggest a split registration. */
     void deleted(String topic) {
         others.remove(topic);
         pending = without(pending, Set.of(topic));
         pendingMappings = without(pendingMappings, Set.of(topic));
     }
 
-    /** A topic was announced apart from registrations. */
+    /** Records that a topic was registered individually. */
     void announced(String topic) {
         pending = without(pending, Set.of(topic));
     }
 
-    /** A body of this broker was refused unseen. */
+    /** Resets the evidence because a body of this broker was rejected without being read. */
     void refused() {
-        lastWhole = null;
+        lastComplete = null;
         others.clear();
         alone.clear();
         pending = Set.of();
         pendingMappings = Set.of();
     }
 
-    /** Whether a repetition of the last body would teach nothing, so that it may be skipped. */
+    /** Whether a repetition of the last body adds no evidence and can be skipped. */
     boolean settled() {
-        return keepsEarlier() || (lastWasWhole && !undecided && pending.isEmpty() && pendingMappings.isEmpty());
+        return keepsEarlier() || (lastWasComplete && !undecided && pending.isEmpty() && pendingMappings.isEmpty());
     }
 
-    /** Whether a repetition of any earlier body that changed nothing would teach nothing either. */
+    /** Whether a repetition of any earlier body that changed nothing also adds no evidence. */
     boolean keepsEarlier() {
-        return split || lastWhole == null;
+        return split || lastComplete == null;
     }
 
     /** Whether this connection's registrations come in pieces, so that nothing is ever removed. */
@@ -185,7 +186,7 @@ final class RemovalRule {
     }
 
     /**
-     * What has left.
+     * The entries to remove.
      *
      * @param topics to remove, with their mappings
      * @param mappings static mappings to remove, by topic

@@ -7,10 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker group as the warm-start copy holds it.
+ * A broker group as stored in the route snapshot.
  *
- * @param cluster name
- * @param brokerName name
+ * @param cluster the cluster name
+ * @param brokerName the name of the broker group
  * @param zone null for none
  * @param enableActingMaster as registered
  * @param members all marked as restored
@@ -25,7 +25,7 @@ record RestoredGroup(
         List<Member> members,
         Map<String, QueueData> queues,
         Map<String, QueueMapping> mappings) {
-    /** The maps are taken over; the copy keeps zone and acting master once for all members. */
+    /** The maps are not copied. The snapshot stores the zone and the acting master flag once for all members. */
     RestoredGroup {
         members = members.stream()
                 .map(member -> new Member(

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the answer to a route query says, and of each broker group why: fences, suspicion, zone and acting masters worked in. Answers
- * and explanations are both made of it, so that they cannot differ. Immutable.
+ * The content of a route response and the reasons for each broker group, after applying fences, suspicion, zones and
+ * acting masters. Responses and explanations are both built from it, so they cannot differ. Immutable.
  *
- * @param topic the one value that everything here is taken from
- * @param zone of the asker; null for none
- * @param nearby whether other zones' groups are left out: the asker has a zone, and some group is in it
+ * @param topic the single value from which everything here is derived
+ * @param zone the client's zone; null if it has none
+ * @param nearby whether groups in other zones are excluded, because the client has a zone and some group is in it
  * @param parts one for each group that has the topic, in the topic's order
  */
 record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Part> parts) {
@@ -31,15 +31,15 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
     private static final Long MASTER = 0L;
 
     /**
-     * What one group contributes.
+     * The contribution of one group.
      *
      * @param group as published
      * @param registered queues as registered
-     * @param stops what takes the right to write away; empty for nothing
-     * @param queues as answered
-     * @param data addresses as answered
+     * @param stops the reasons why write permission is removed; may be empty
+     * @param queues the queues in the response
+     * @param data the addresses in the response
      * @param actingMaster the member that is shown as the master; null for none
-     * @param leftOut whether it is not in the answer, because it is in another zone than the asker
+     * @param leftOut whether the group is excluded because it is in another zone than the client
      */
     record Part(
             Group group,
@@ -49,12 +49,12 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             BrokerData data,
             @Nullable Member actingMaster,
             boolean leftOut) {
-        /** Whether a master is in the answer; without one producers do not see the group. */
+        /** Whether the response contains a master. Producers ignore a group without one. */
         boolean hasMaster() {
             return data.addresses().containsKey(MASTER);
         }
 
-        /** Whether a producer that gets the answer writes to the group. */
+        /** Whether a producer that receives the response writes to the group. */
         boolean isWritable() {
             return !leftOut && hasMaster() && hasRightToWrite() && queues.writeQueues() > 0;
         }
@@ -64,7 +64,6 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
         }
     }
 
-    /** Decides. */
     static RouteDecision of(Topic topic, @Nullable String zone) {
         boolean acting = topic.acting() && !topic.name().startsWith(MEMBER_TOPIC_PREFIX);
         boolean nearby = zone != null && hasZone(topic, zone);
@@ -81,7 +80,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
         return new RouteDecision(topic, zone, nearby, parts);
     }
 
-    /** The answer. */
+    /** Builds the route for the response. */
     TopicRoute route() {
         List<BrokerData> brokers = new ArrayList<>(parts.size());
         List<QueueData> queues = new ArrayList<>(parts.size());

@@ -1,24 +1,24 @@
 package io.pharos.nameserver.route;
 
-/** What the route writer asks of the outside. Called on the writer's thread: hand over and return, never block. */
+/** The side effects that the route writer requests. They are called on the writer's thread and must not block. */
 public interface RouteEffects {
 
-    /** The smallest broker id of a group changed; called only when the setting asks for it. */
+    /** The smallest broker id of a group changed. Called only if the notification is enabled. */
     void minBrokerIdChanged(MinBrokerIdChange change);
 
-    /** A broker on this connection was silent for too long; no other live broker uses the connection. */
+    /** Closes the connection of a broker that timed out. No other live broker uses the connection. */
     void closeSilentConnection(long connectionId);
 
-    /** A broker is registered over this connection, which was not followed before. */
+    /** Starts monitoring a connection that a broker has registered over. */
     default void follow(long connectionId) {}
 
-    /** Asks for a sign of life; an answer is told to {@link Routes#answered}. One that is due is not asked for again. */
+    /** Sends a liveness probe and reports the response to {@link Routes#answered}. A pending probe is not repeated. */
     default void ask(long connectionId) {}
 
     /**
-     * When anything was last heard over a connection, by the monotonic clock.
+     * Returns the monotonic time of the last data received on a connection.
      *
-     * @param otherwise to give when it is gone
+     * @param otherwise the result if the connection is closed
      */
     default long heardNanos(long connectionId, long otherwise) {
         return otherwise;

@@ -2,14 +2,14 @@ package io.pharos.nameserver.route;
 
 import io.pharos.protocol.route.TopicRoute;
 
-/** Turns a route into the body of an answer. Thread-safe. */
+/** Encodes a route as a response body. Thread-safe. */
 @FunctionalInterface
 public interface RouteEncoder {
 
     /**
-     * Encodes.
+     * Encodes the route.
      *
-     * @param strict standard JSON; otherwise the original's dialect with unquoted integer keys
+     * @param strict true for standard JSON, false for Apache RocketMQ's dialect with unquoted integer keys
      */
     byte[] encode(TopicRoute route, boolean strict);
 }

@@ -5,12 +5,12 @@ import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
 
 /**
- * Bounds of the log lines that brokers cause, kind by kind. A cluster of hundreds of brokers that comes or goes at once
- * is told in full; one that does so all the time is not.
+ * Rate limits for each kind of log line that brokers cause. Hundreds of brokers that join or leave at once are logged
+ * in full; continuous churn is not.
  *
- * @param members brokers that came, left or took over
- * @param topics topics that left
- * @param refusals registrations that were refused
+ * @param members limits lines about brokers that join, leave or take over an id
+ * @param topics limits lines about removed topics
+ * @param refusals limits lines about rejected registrations
  */
 record RouteLog(LogLimiter members, LogLimiter topics, LogLimiter refusals) {
     private static final Duration PERIOD = Duration.ofSeconds(10);

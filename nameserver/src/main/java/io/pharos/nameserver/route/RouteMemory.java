@@ -1,11 +1,11 @@
 package io.pharos.nameserver.route;
 
 /**
- * What routes may take of the heap; bytes, about.
+ * The approximate heap budgets of the routes, in bytes.
  *
- * @param registered by what brokers have registered: more is refused
- * @param bodies by registration bodies that are kept: others are decoded each time
- * @param answers by encoded answers that are kept: others are encoded each time
+ * @param registered for registered brokers and topics; further registrations are rejected
+ * @param bodies for cached registration bodies; other bodies are decoded each time
+ * @param answers for cached route responses; other responses are encoded each time
  */
 public record RouteMemory(long registered, long bodies, long answers) {
     private static final int REGISTERED_SHARE = 4;
@@ -14,21 +14,20 @@ public record RouteMemory(long registered, long bodies, long answers) {
     private static final long LARGEST_BYTES = 250L << 20;
 
     /**
-     * The shares of a heap: a quarter for what is registered, an eighth for bodies. The rest is for requests, watches,
-     * answers, and what a change of many topics needs while it is made.
+     * Divides a heap: a quarter for registrations and an eighth for bodies. The rest is for requests, watches,
+     * responses, and the temporary memory of changes to many topics.
      *
-     * @param heap its bound; bytes
-     * @param answers as configured; bytes
+     * @param heap the maximum heap size in bytes
+     * @param answers the configured size of the response cache in bytes
      */
     public static RouteMemory of(long heap, long answers) {
         return new RouteMemory(heap / REGISTERED_SHARE, heap / BODIES_SHARE, answers);
     }
 
     /**
-     * How many registrations a heap bears that are decoded and applied at a time, were each as large as it may be; 4 or
-     * more.
+     * Returns how many registrations of the maximum size can be decoded and applied concurrently; at least 4.
      *
-     * @param heap its bound; bytes
+     * @param heap the maximum heap size in bytes
      */
     public static int registrationsAtATime(long heap) {
         return (int) (heap / Math.min(heap / LARGEST_SHARE, LARGEST_BYTES));

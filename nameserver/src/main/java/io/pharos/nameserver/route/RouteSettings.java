@@ -7,12 +7,12 @@ import java.util.Map;
  * The part of the configuration that routes depend on. Immutable; replaced as a whole by {@link Routes#configure}.
  *
  * @param supportActingMaster show the smallest slave of a group without master as its master
- * @param notifyMinBrokerIdChanged tell the members of a group when its smallest id changes
- * @param orderConf order configuration by topic (the namespace {@code ORDER_TOPIC_CONFIG}); empty when route answers
+ * @param notifyMinBrokerIdChanged notify the members of a group when its smallest id changes
+ * @param orderConf order configuration by topic (the namespace {@code ORDER_TOPIC_CONFIG}); empty if route responses
  *     carry none; immutable, not copied
- * @param serviceWait time after the start during which answers that may be incomplete are withheld; zero for none
- * @param defaultTimeout silence after which a broker that names no time is gone; positive
- * @param liveness how closely the signs of life of brokers are followed
+ * @param serviceWait the time after startup during which possibly incomplete responses are withheld; zero for none
+ * @param defaultTimeout the positive timeout of a broker that registers without one
+ * @param liveness the settings of broker failure detection
  */
 public record RouteSettings(
         boolean supportActingMaster,
@@ -21,7 +21,7 @@ public record RouteSettings(
         Duration serviceWait,
         Duration defaultTimeout,
         Liveness liveness) {
-    /** The original's defaults. */
+    /** Apache RocketMQ's defaults. */
     public static final RouteSettings DEFAULT =
             new RouteSettings(false, false, Map.of(), Duration.ZERO, Duration.ofMinutes(2), Liveness.DEADLINES_ALONE);
 }

@@ -3,18 +3,18 @@ package io.pharos.nameserver.route;
 import io.pharos.protocol.frame.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** What knows the current answers to route queries. Thread-safe; never blocks. */
+/** Supplies the current responses to route queries. Thread-safe; never blocks. */
 public interface RouteSource {
 
     /**
-     * The answer as of now: 0 with the route, 17 when no broker has the topic, or {@link
-     * io.pharos.protocol.extension.ExtensionCodes#ROUTE_UNCHANGED}; always with its revision. Revisions of a query's
-     * answers never go back, whoever asks.
+     * Returns the current response, always with its revision: 0 with the route, 17 if no broker has the topic, or
+     * {@link io.pharos.protocol.extension.ExtensionCodes#ROUTE_UNCHANGED}. The revisions for a query never decrease,
+     * across all callers.
      *
-     * @param held revision of the asker's answer to the same query; null for none
+     * @param knownRevision the revision that the client has for the same query; null if it has none
      */
-    Reply current(RouteQuery query, @Nullable String held);
+    Reply current(RouteQuery query, @Nullable String knownRevision);
 
-    /** Whether answers about a topic are given: just after a start they may be withheld. */
+    /** Whether queries for a topic are served. Responses may be withheld just after startup. */
     boolean isReady(String topic);
 }

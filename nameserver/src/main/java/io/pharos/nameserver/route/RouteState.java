@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the route state machine holds, and the steps that several of its rules share. The writer's alone, but for what
- * {@link #view()} and {@link #live()} publish.
+ * The data of the route state machine and the operations that its rules share. Owned by the route writer, except for
+ * what {@link #view()} and {@link #live()} publish.
  */
 final class RouteState {
     static final long MASTER = 0;
@@ -20,9 +20,9 @@ final class RouteState {
 
     private final RouteView view = new RouteView();
     private final LiveBrokers live = new LiveBrokers();
-    private final Map<String, HeldTopics> held = new HashMap<>();
-    private final BodyMemory bodies;
-    private final RegistrationRoom room;
+    private final Map<String, RegisteredTopics> topicsByGroup = new HashMap<>();
+    private final BodyCacheQuota bodies;
+    private final RegistrationQuota quota;
     private final RouteEffects effects;
     private final RouteLog log;
     private RouteSettings settings;
@@ -33,8 +33,8 @@ final class RouteState {
         this.settings = settings;
         this.effects = effects;
         this.log = log;
-        this.bodies = new BodyMemory(memory.bodies());
-        this.room = new RegistrationRoom(view, memory.registered());
+        this.bodies = new BodyCacheQuota(memory.bodies());
+        this.quota = new RegistrationQuota(view, memory.registered());
         configure(settings);
     }
 
@@ -50,15 +50,15 @@ final class RouteState {
         return log;
     }
 
-    BodyMemory bodies() {
+    BodyCacheQuota bodies() {
         return bodies;
     }
 
-    RegistrationRoom room() {
-        return room;
+    RegistrationQuota quota() {
+        return quota;
     }
 
-    /** Sets when the events that follow happen, by the monotonic clock. */
+    /** Sets the monotonic time of the following events. */
     void at(long nanos) {
         nowNanos = nanos;
     }
@@ -81,18 +81,18 @@ final class RouteState {
         view.fence(next.topics());
     }
 
-    /** What a group's brokers announced; empty when they announced nothing. */
-    HeldTopics held(String brokerName) {
-        return held.getOrDefault(brokerName, new HeldTopics(brokerName));
+    /** Returns the topics that a group has registered, which may be none. */
+    RegisteredTopics topicsOf(String brokerName) {
+        return topicsByGroup.getOrDefault(brokerName, new RegisteredTopics(brokerName));
     }
 
-    /** As {@link #held}, to be added to. */
-    HeldTopics heldBy(String brokerName) {
-        return held.computeIfAbsent(brokerName, HeldTopics::new);
+    /** Like {@link #topicsOf}, but stores a new entry so that topics can be added. */
+    RegisteredTopics mutableTopicsOf(String brokerName) {
+        return topicsByGroup.computeIfAbsent(brokerName, RegisteredTopics::new);
     }
 
-    /** Publishes what a group has of these topics. */
-    void publish(Group group, HeldTopics topics, Set<String> names) {
+    /** Publishes a group's entries for these topics. */
+    void publish(Group group, RegisteredTopics topics, Set<String> names) {
         for (String name : names) {
             QueueData queue = topics.queues().get(name);
             if (queue != null) {
@@ -101,15 +101,15 @@ final class RouteState {
         }
     }
 
-    /** Publishes another value of a group, and with it all of its topics. */
+    /** Publishes a new value of a group and republishes all of its topics. */
     void replace(Group changed) {
         view.putGroup(changed);
-        HeldTopics topics = held(changed.name());
+        RegisteredTopics topics = topicsOf(changed.name());
         publish(changed, topics, topics.names());
     }
 
-    /** Takes a registration that has ended out of the group and the routes. */
-    void remove(LiveBroker broker, Leave why) {
+    /** Removes an ended registration from its group and from the routes. */
+    void remove(LiveBroker broker, RemovalReason reason) {
         BrokerIdentity identity = broker.identity();
         live.remove(broker);
         bodies.release(broker.applied().bodies());
@@ -121,19 +121,19 @@ final class RouteState {
                     identity.brokerId(),
                     Quoted.bounded(identity.address()),
                     broker.connection(),
-                    why.shown());
+                    reason.shown());
         }
         Group group = view.group(identity.brokerName());
         if (group == null) {
             return;
         }
         Group smaller = group.withoutMember(identity.address());
-        HeldTopics topics = heldBy(group.name());
+        RegisteredTopics topics = mutableTopicsOf(group.name());
         if (smaller.members().isEmpty()) {
             view.removeGroup(group.name());
-            held.remove(group.name());
-            view.departures().left(new Departure.Group(group.name(), topics.size(), why, nowNanos));
-            topics.names().forEach(topic -> view.remove(topic, group.name(), why, nowNanos));
+            topicsByGroup.remove(group.name());
+            view.departures().left(new TopicRemoval.Group(group.name(), topics.size(), reason, nowNanos));
+            topics.names().forEach(topic -> view.remove(topic, group.name(), reason, nowNanos));
             return;
         }
         replace(smaller);
@@ -141,12 +141,12 @@ final class RouteState {
         if (settings.notifyMinBrokerIdChanged()
                 && group.isFirst(identity.brokerId())
                 && group.data().enableActingMaster()) {
-            tell(MinBrokerIdChange.afterLeave(smaller, identity.address()));
+            notifyMembers(MinBrokerIdChange.afterLeave(smaller, identity.address()));
         }
     }
 
-    /** Asks for the news to be sent; null is no news. */
-    void tell(@Nullable MinBrokerIdChange change) {
+    /** Requests the notification, unless it is null. */
+    void notifyMembers(@Nullable MinBrokerIdChange change) {
         if (change != null) {
             effects.minBrokerIdChanged(change);
         }
@@ -163,9 +163,9 @@ final class RouteState {
         }
     }
 
-    /** Takes a topic that a group has no more out of the routes. */
-    void remove(String topic, Group group, Leave why) {
-        view.remove(topic, group.name(), why, nowNanos);
+    /** Removes a group's entry for a topic from the routes. */
+    void remove(String topic, Group group, RemovalReason reason) {
+        view.remove(topic, group.name(), reason, nowNanos);
     }
 
     @Nullable

@@ -18,22 +18,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The route state machine: applies events one after the other and publishes the outcome in a {@link RouteView}. Every
- * method is the writer's; it reads no clock, but for the pace of its log lines, and does no I/O. A refused event throws
- * {@link RequestFailed} and has changed nothing. What registrations do is in {@link RegistrationRules}, what silence does
- * in {@link LivenessRules}.
+ * The route state machine. It applies events sequentially and publishes the result in a {@link RouteView}. All methods
+ * run on the route writer. It does no I/O and reads a clock only to rate-limit log lines. A rejected event throws
+ * {@link RequestFailed} and changes nothing. {@link RegistrationRules} handles registrations, and
+ * {@link BrokerFailureDetector} handles unresponsive brokers.
  */
 final class RouteTable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteTable.class);
 
     private final RouteState state;
     private final RegistrationRules registrations;
-    private final LivenessRules liveness;
+    private final BrokerFailureDetector liveness;
 
     RouteTable(RouteSettings settings, RouteEffects effects, RouteLog log, RouteMemory memory, long nowNanos) {
         this.state = new RouteState(settings, effects, log, memory);
         this.registrations = new RegistrationRules(state);
-        this.liveness = new LivenessRules(state, effects, nowNanos);
+        this.liveness = new BrokerFailureDetector(state, effects, nowNanos);
     }
 
     RouteView view() {
@@ -44,7 +44,7 @@ final class RouteTable {
         return state.live();
     }
 
-    /** Sets when the events that follow happen, by the monotonic clock. */
+    /** Sets the monotonic time of the following events. */
     void at(long nowNanos) {
         state.at(nowNanos);
     }
@@ -53,7 +53,7 @@ final class RouteTable {
         state.configure(next);
     }
 
-    /** A broker announced itself. */
+    /** Applies a broker registration. */
     RegistrationResult register(
             RegistrationHeader header,
             Registration registration,
@@ -63,52 +63,52 @@ final class RouteTable {
         return registrations.register(header, registration, body, origin, nowNanos);
     }
 
-    /** A body of this broker was refused, here or before it got here: it may have named topics. */
+    /** Records that a body of this broker was rejected, here or earlier. It may have listed topics. */
     void refused(BrokerIdentity identity, long connectionId) {
         registrations.refused(identity, connectionId);
     }
 
-    /** Brokers said farewell. Those whose current registration is newer than the farewell stay. */
-    void unregister(List<BrokerIdentity> leavers, long connectionId) {
-        for (BrokerIdentity leaver : leavers) {
-            LiveBroker broker = state.live().find(leaver.cluster(), leaver.address());
-            if (broker != null && broker.identity().equals(leaver) && broker.accepts(connectionId)) {
+    /** Unregisters brokers, except those that have since registered over a newer connection. */
+    void unregister(List<BrokerIdentity> brokersToRemove, long connectionId) {
+        for (BrokerIdentity leaving : brokersToRemove) {
+            LiveBroker broker = state.live().find(leaving.cluster(), leaving.address());
+            if (broker != null && broker.identity().equals(leaving) && broker.accepts(connectionId)) {
                 broker.end();
-                state.remove(broker, Leave.UNREGISTERED);
+                state.remove(broker, RemovalReason.UNREGISTERED);
             }
         }
     }
 
-    /** A connection is gone, and with it every registration that it carried. */
+    /** Ends all registrations of a closed connection. */
     void connectionClosed(long connectionId) {
         liveness.connectionClosed(connectionId);
         for (LiveBroker broker : state.live().over(connectionId)) {
             broker.end();
-            state.remove(broker, Leave.CONNECTION_CLOSED);
+            state.remove(broker, RemovalReason.CONNECTION_CLOSED);
         }
     }
 
-    /** A connection failed because its peer is gone without a word. */
+    /** Handles a connection that was lost without a close from the peer. */
     void connectionLost(long connectionId, long nowNanos) {
         liveness.connectionLost(connectionId, nowNanos);
     }
 
-    /** A broker answered the question for a sign of life. */
+    /** Handles a probe response. */
     void answered(long connectionId) {
-        liveness.answered(connectionId);
+        liveness.onProbeResponse(connectionId);
     }
 
-    /** Looks for silent brokers; see {@link LivenessRules#scan}. */
+    /** Checks for unresponsive brokers; see {@link BrokerFailureDetector#scan}. */
     void scan(long nowNanos, Duration period) {
         liveness.scan(nowNanos, period);
     }
 
-    /** Whether the silence of many is put down to this server. Any thread. */
-    boolean distrusting() {
-        return liveness.distrusting();
+    /** Whether this server assumes that it is isolated. Thread-safe. */
+    boolean isIsolated() {
+        return liveness.isIsolated();
     }
 
-    /** Where writes are stopped from now on. Routes without a change keep their revision. */
+    /** Replaces the fences. Unaffected routes keep their revision. */
     void fence(Fences next) {
         state.setFences(next);
         for (Group group : state.view().groups()) {
@@ -121,7 +121,7 @@ final class RouteTable {
 
     /** Number of topics that a broker group has. */
     int topicsOn(String brokerName) {
-        return state.held(brokerName).size();
+        return state.topicsOf(brokerName).size();
     }
 
     /** Number of broker groups that have a topic. */
@@ -131,9 +131,9 @@ final class RouteTable {
     }
 
     /**
-     * An operator deleted a topic. Who still has it brings it back with its next registration.
+     * Deletes a topic for an operator. A broker that still has the topic restores it with its next registration.
      *
-     * @param cluster only from the brokers of this one; null or empty for all
+     * @param cluster restricts the deletion to this cluster; null or empty for all clusters
      * @return names of the brokers that had it
      */
     List<String> deleteTopic(String topic, @Nullable String cluster) {
@@ -146,8 +146,8 @@ final class RouteTable {
             Group group = known.group(i);
             if (cluster == null || cluster.isEmpty() || cluster.equals(group.cluster())) {
                 brokers.add(group.name());
-                state.heldBy(group.name()).remove(topic);
-                state.remove(topic, group, Leave.DELETED);
+                state.mutableTopicsOf(group.name()).remove(topic);
+                state.remove(topic, group, RemovalReason.DELETED);
                 state.forgetBodies(group);
                 LiveBroker master = state.masterOf(group);
                 if (master != null) {
@@ -158,7 +158,7 @@ final class RouteTable {
         return brokers;
     }
 
-    /** A topic was announced apart from registrations: all of it or nothing is entered; of a broker's the last. */
+    /** Registers a single topic atomically. If a broker is listed more than once, its last entry wins. */
     void registerTopic(String topic, List<QueueData> queues) {
         RegistrationCheck.checkTopic("REGISTER_TOPIC_IN_NAMESRV", topic, queues);
         Map<Group, QueueData> byGroup = new HashMap<>();
@@ -169,15 +169,16 @@ final class RouteTable {
             }
             byGroup.put(group, queue);
         }
-        List<HeldTopics> groups =
-                byGroup.keySet().stream().map(group -> state.held(group.name())).toList();
-        String full = state.room().problem(state.room().more(topic, groups));
+        List<RegisteredTopics> groups = byGroup.keySet().stream()
+                .map(group -> state.topicsOf(group.name()))
+                .toList();
+        String full = state.quota().problem(state.quota().extraBytes(topic, groups));
         if (full != null) {
             throw new RequestFailed(
                     ResponseCode.SYSTEM_ERROR, "registering topic[" + Quoted.bounded(topic) + "] refused: " + full);
         }
         byGroup.forEach((group, queue) -> {
-            HeldTopics topics = state.heldBy(group.name());
+            RegisteredTopics topics = state.mutableTopicsOf(group.name());
             if (topics.put(state.view().canonical(topic), queue)) {
                 state.publish(group, topics, Set.of(topic));
                 state.forgetBodies(group);
@@ -189,8 +190,8 @@ final class RouteTable {
         });
     }
 
-    /** Enters what the warm-start copy held; only into an empty table. */
-    void restore(List<RestoredGroup> groups, long nowNanos, Duration patience) {
+    /** Loads the content of the route snapshot. The table must be empty. */
+    void restore(List<RestoredGroup> groups, long nowNanos, Duration timeout) {
         if (!state.view().groups().isEmpty()) {
             throw new IllegalStateException("routes are restored before the first registration only");
         }
@@ -203,30 +204,30 @@ final class RouteTable {
                     false);
             state.view().putGroup(group);
             for (Member member : group.members()) {
-                state.live().put(restoredBroker(group, member, nowNanos, patience.toNanos()));
+                state.live().put(restoredBroker(group, member, nowNanos, timeout.toNanos()));
             }
-            HeldTopics topics = state.heldBy(group.name());
+            RegisteredTopics topics = state.mutableTopicsOf(group.name());
             restored.queues().forEach((topic, queue) -> topics.put(state.view().canonical(topic), queue));
             restored.mappings()
                     .forEach((topic, mapping) -> topics.putMapping(state.view().canonical(topic), mapping));
             state.publish(group, topics, topics.names());
         }
-        if (state.room().isExceeded()) {
+        if (state.quota().isExceeded()) {
             LOG.warn(
                     "restored routes leave no room for further topics and brokers bytes=[{}] remedy=[raise PHAROS_HEAP]",
                     state.view().registeredBytes());
         }
     }
 
-    private static LiveBroker restoredBroker(Group group, Member member, long nowNanos, long patienceNanos) {
+    private static LiveBroker restoredBroker(Group group, Member member, long nowNanos, long timeoutNanos) {
         BrokerIdentity identity = new BrokerIdentity(group.cluster(), group.name(), member.id(), member.address());
         RegistrationHeader header = new RegistrationHeader(
                 identity, member.haServerAddress(), group.data().zoneName(), null, null, 0);
         return new LiveBroker(
                 identity,
                 LiveBroker.NO_CONNECTION,
-                nowNanos + patienceNanos,
-                new LiveBroker.Applied(header, DataVersion.NONE, patienceNanos, List.of()),
+                nowNanos + timeoutNanos,
+                new LiveBroker.Applied(header, DataVersion.NONE, timeoutNanos, List.of()),
                 new RemovalRule());
     }
 

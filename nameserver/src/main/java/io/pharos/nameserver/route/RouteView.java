@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The published state: topics and groups by name, each an immutable value. Written by the route writer alone, read by
- * any thread without a lock.
+ * The published state: topics and groups by name, each an immutable value. Only the route writer writes it; any thread
+ * reads it without a lock.
  */
 final class RouteView {
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
@@ -21,13 +21,13 @@ final class RouteView {
     private boolean acting;
     private Map<String, String> orderConf = Map.of();
     private Map<String, TopicFence> fences = Map.of();
-    private final Departures departures = new Departures();
+    private final RemovalHistory departures = new RemovalHistory();
     private volatile Consumer<String> listener = topic -> {};
     private volatile long revision;
     private volatile long registeredBytes;
 
-    /** That of the last change by which some topic was gone: what any topic that is not there goes by. */
-    private volatile long goneRevision;
+    /** The revision of the last topic removal. It serves as the revision of every absent topic. */
+    private volatile long lastRemovalRevision;
 
     @Nullable
     Topic topic(String name) {
@@ -35,18 +35,18 @@ final class RouteView {
     }
 
     /**
-     * The topic, or an empty value when no broker has it. Revisions of a name never go back, through its absence and
-     * return too.
+     * Returns the topic, or an empty value if no broker has it. The revision of a name never decreases, even if the
+     * topic is removed and created again.
      */
     Topic current(String name) {
         while (true) {
-            long gone = goneRevision;
+            long gone = lastRemovalRevision;
             Topic topic = topics.get(name);
             if (topic != null) {
                 return topic;
             }
-            // With the same value on both sides of the look, the name was absent at that revision.
-            if (gone == goneRevision) {
+            // If the value is the same before and after the lookup, the topic was absent at that revision.
+            if (gone == lastRemovalRevision) {
                 return Topic.absent(name, gone);
             }
         }
@@ -65,22 +65,22 @@ final class RouteView {
         return groups.values();
     }
 
-    /** What left lately. */
-    Departures departures() {
+    /** The recently removed topics and groups. */
+    RemovalHistory departures() {
         return departures;
     }
 
-    /** Sets who is given the name of each topic that was replaced, on the writer's thread. */
+    /** Sets the listener that receives the name of each changed topic on the writer's thread. */
     void onChange(Consumer<String> value) {
         listener = value;
     }
 
-    /** Rises with every change. */
+    /** Increases with every change. */
     long revision() {
         return revision;
     }
 
-    /** What is registered takes of the heap, about: topics, and brokers with all that is known about them. */
+    /** The estimated heap usage of all topics and brokers, in bytes. */
     long registeredBytes() {
         return registeredBytes;
     }
@@ -99,7 +99,7 @@ final class RouteView {
         nextRevision();
     }
 
-    /** Writer only: enters or replaces what one group has of a topic. */
+    /** Writer only: adds or replaces one group's entry for a topic. */
     void put(String topic, Group group, QueueData queue, @Nullable QueueMapping mapping) {
         Topic old = topics.get(topic);
         Topic base = old == null ? Topic.absent(topic, 0).under(0, acting, orderConf.get(topic), fenceOf(topic)) : old;
@@ -110,18 +110,18 @@ final class RouteView {
         listener.accept(topic);
     }
 
-    /** Writer only: a topic that no group has any more is gone. */
-    void remove(String topic, String brokerName, Leave why, long nowNanos) {
+    /** Writer only: removes one group's entry, and the topic itself if that was the last entry. */
+    void remove(String topic, String brokerName, RemovalReason reason, long nowNanos) {
         Topic old = topics.get(topic);
         Group group = old == null ? null : old.groupOf(brokerName);
         if (old != null && group != null) {
-            // Before it is gone: who does not find it must find out why.
-            departures.left(new Departure(old.name(), group.cluster(), group.name(), why, nowNanos));
+            // Record this before the removal, so that a reader that misses the topic finds the reason.
+            departures.left(new TopicRemoval(old.name(), group.cluster(), group.name(), reason, nowNanos));
             Topic rest = old.without(nextRevision(), brokerName);
             count((rest.isEmpty() ? 0 : rest.bytes()) - old.bytes());
             if (rest.isEmpty()) {
-                // Before it is gone: who does not find it must not come by an older revision.
-                goneRevision = revision;
+                // Set this before the removal, so that a reader that misses the topic gets no older revision.
+                lastRemovalRevision = revision;
                 topics.remove(topic);
             } else {
                 topics.put(topic, rest);
@@ -130,7 +130,7 @@ final class RouteView {
         }
     }
 
-    /** Writer only: settings that answers depend on; topics whose answer they change get a new revision. */
+    /** Writer only: applies settings. Topics whose response changes get a new revision. */
     void configure(boolean newActing, Map<String, String> newOrderConf) {
         if (acting == newActing && orderConf.equals(newOrderConf)) {
             return;
@@ -140,19 +140,21 @@ final class RouteView {
         for (Topic topic : topics.values()) {
             String order = newOrderConf.get(topic.name());
             boolean otherRules = topic.acting() != newActing;
-            boolean otherAnswer = (otherRules && topic.hasGroupToActFor()) || !Objects.equals(order, topic.orderConf());
-            if (otherAnswer || otherRules) {
+            boolean responseChanged =
+                    (otherRules && topic.hasGroupToActFor()) || !Objects.equals(order, topic.orderConf());
+            if (responseChanged || otherRules) {
                 topics.put(
                         topic.name(),
-                        topic.under(otherAnswer ? nextRevision() : topic.revision(), newActing, order, topic.fence()));
+                        topic.under(
+                                responseChanged ? nextRevision() : topic.revision(), newActing, order, topic.fence()));
             }
-            if (otherAnswer) {
+            if (responseChanged) {
                 listener.accept(topic.name());
             }
         }
     }
 
-    /** Writer only: the fences of topics; those whose answer they change get a new revision. */
+    /** Writer only: applies topic fences. Topics whose response changes get a new revision. */
     void fence(Map<String, TopicFence> newFences) {
         Set<String> names = new HashSet<>(fences.keySet());
         names.addAll(newFences.keySet());
@@ -161,22 +163,22 @@ final class RouteView {
             Topic topic = topics.get(name);
             TopicFence fence = fenceOf(name);
             if (topic != null && !topic.fence().equals(fence)) {
-                boolean otherAnswer = !topic.isFencedAlikeBy(fence);
+                boolean responseChanged = !topic.isFencedAlikeBy(fence);
                 topics.put(
                         topic.name(),
                         topic.under(
-                                otherAnswer ? nextRevision() : topic.revision(),
+                                responseChanged ? nextRevision() : topic.revision(),
                                 topic.acting(),
                                 topic.orderConf(),
                                 fence));
-                if (otherAnswer) {
+                if (responseChanged) {
                     listener.accept(topic.name());
                 }
             }
         }
     }
 
-    /** The one String object that stands for this name everywhere. */
+    /** Returns the shared String instance for this topic name. */
     String canonical(String topic) {
         Topic known = topics.get(topic);
         return known == null ? topic : known.name();

@@ -23,39 +23,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of a name server: what handlers and connection listeners talk to.
+ * The route table of a name server, as used by request handlers and connection listeners.
  *
- * <p>Thread-safe. Methods that return a stage hand an event to the writer and complete on its thread when the event has
- * been applied and published; a {@link RequestFailed} in the stage means that nothing was changed. All other methods
- * answer at once from the published state, never block, and may be called on an event loop.
+ * <p>Thread-safe. Methods that return a stage submit an event to the route writer and complete on its thread after the
+ * event is applied and published. A {@link RequestFailed} in the stage means that nothing changed. All other methods
+ * read the published state, never block, and may be called on an event loop.
  *
- * <p>A registration is handled in two steps: {@link #unchanged} on the event loop, and only if that gives null the body
- * is decoded elsewhere and given to {@link #register}. A body that is refused before it gets to {@code register} (busy,
- * checksum, undecodable) is told to {@link #refused}.
+ * <p>A registration is handled in two steps. First, {@link #unchanged} runs on the event loop. Only if it returns null
+ * is the body decoded on another thread and passed to {@link #register}. A body that is rejected before
+ * {@code register} (busy, wrong checksum, undecodable) must be reported to {@link #refused}.
  */
 public final class Routes implements RouteSource {
     private final Clock clock;
     private final Executor writer;
     private final RouteTable table;
-    private final Absences absences;
-    private final RouteAnswers answers;
+    private final MissingTopicDiagnoser diagnoser;
+    private final RouteResponses responses;
     private final TopicLists lists;
     private final RegistrationDecoder decoder = new RegistrationDecoder(new RunPool()::share);
     private final long startedNanos;
     private volatile RouteSettings settings;
-    private volatile boolean warm;
+    private volatile boolean restoredFromSnapshot;
     private volatile QueueCounts queueCounts = new QueueCounts(-1, 0, 0);
 
     /**
      * Creates empty routes.
      *
      * @param clock for deadlines
-     * @param writer runs tasks one after the other in the order of their submission, on whatever thread
-     * @param settings to begin with
-     * @param effects what the writer asks of the outside
-     * @param encoder of route answers
-     * @param memory that there is
-     * @param run letters and digits that no other run of a name server has, for revisions
+     * @param writer runs tasks sequentially in submission order, on any thread
+     * @param settings the initial settings
+     * @param effects the side effects that the writer requests
+     * @param encoder encodes route responses
+     * @param memory the heap budgets
+     * @param run a unique id of this run, in letters and digits; used in revisions
      */
     public Routes(
             Clock clock,
@@ -70,18 +70,18 @@ public final class Routes implements RouteSource {
         this.settings = settings;
         this.startedNanos = clock.monotonicNanos();
         this.table = new RouteTable(settings, effects, RouteLog.of(clock), memory, startedNanos);
-        this.absences = new Absences(table.view(), table.live(), clock);
-        this.answers = new RouteAnswers(run, encoder, absences, memory.answers());
+        this.diagnoser = new MissingTopicDiagnoser(table.view(), table.live(), clock);
+        this.responses = new RouteResponses(run, encoder, diagnoser, memory.answers());
         this.lists = new TopicLists(table.view());
     }
 
     /**
-     * Handles a registration that says the same as the broker's last one over the same connection: its deadline moves
-     * and nothing else. One that says something else moves it too, whatever becomes of it: it may have to wait for long,
-     * or be refused, and the broker keeps what it has.
+     * Handles a registration that equals the broker's previous one on the same connection, by only extending its
+     * deadline. A changed registration also extends the deadline, because it may wait for a long time or be rejected,
+     * and the broker must keep its routes meanwhile.
      *
-     * @param body as received, from position to limit; not kept and not moved
-     * @return what to answer, or null when the registration must be decoded and applied
+     * @param body the received bytes from position to limit; not retained, and the position is not changed
+     * @return the result, or null if the registration must be decoded and applied
      */
     public @Nullable RegistrationResult unchanged(RegistrationHeader header, ByteBuffer body, long connectionId) {
         BrokerIdentity identity = header.identity();
@@ -90,7 +90,7 @@ public final class Routes implements RouteSource {
                 || !broker.identity().equals(identity)
                 || broker.connection() != connectionId
                 || !broker.touch(connectionId, clock.monotonicNanos())
-                || !broker.applied().saysTheSame(header, body)) {
+                || !broker.applied().matches(header, body)) {
             return null;
         }
         Group group = table.view().group(identity.brokerName());
@@ -98,13 +98,13 @@ public final class Routes implements RouteSource {
     }
 
     /**
-     * Reads the body of a registration, by its differences from the broker's last one where that is known. Takes its
-     * time: not for an event loop.
+     * Decodes a registration body, incrementally if the broker's previous body is cached. This can be slow, so do not
+     * call it on an event loop.
      *
-     * @param version of the sender
-     * @param compressed as its header says
-     * @param body as received, from position to limit; not kept and not moved
-     * @throws RequestFailed naming what is wrong
+     * @param version the sender's version
+     * @param compressed the flag from the header
+     * @param body the received bytes from position to limit; not retained, and the position is not changed
+     * @throws RequestFailed if the body is invalid; the message says why
      */
     public RegistrationDecoder.Decoded decode(
             BrokerIdentity identity, int version, boolean compressed, ByteBuffer body) {
@@ -116,21 +116,21 @@ public final class Routes implements RouteSource {
     /**
      * Applies a registration as a whole or refuses it as a whole.
      *
-     * @param body what {@link #unchanged} knows the next one by; null to apply it in full each time
+     * @param body lets {@link #unchanged} recognize a repetition; null to apply each registration in full
      */
     public CompletionStage<RegistrationResult> register(
             RegistrationHeader header, Registration registration, @Nullable KnownBody body, Origin origin) {
         return apply(() -> table.register(header, registration, body, origin, clock.monotonicNanos()));
     }
 
-    /** A body of this broker was refused unseen, so that missing topics prove nothing for a while. */
+    /** Records that a body of this broker was rejected unread, so that missing topics prove nothing for a while. */
     public CompletionStage<@Nullable Void> refused(BrokerIdentity identity, long connectionId) {
         return run(() -> table.refused(identity, connectionId));
     }
 
     /**
-     * A sign of life (904, and the side effect of 322). A newer connection than the registration's becomes its own.
-     * Call on the connection's event loop, so that it comes before that connection's close.
+     * Records a heartbeat (904, and the side effect of 322). A newer connection replaces the registration's connection.
+     * Call it on the connection's event loop, so that it precedes the close of that connection.
      *
      * @return whether a broker of that cluster and address is registered
      */
@@ -145,39 +145,38 @@ public final class Routes implements RouteSource {
         return broker == null || broker.restored() ? null : broker.applied().version();
     }
 
-    /** Brokers said farewell (104); those that have registered over a newer connection since stay. */
-    public CompletionStage<@Nullable Void> unregister(List<BrokerIdentity> leavers, long connectionId) {
-        return run(() -> table.unregister(leavers, connectionId));
+    /** Unregisters brokers (104), except those that have since registered over a newer connection. */
+    public CompletionStage<@Nullable Void> unregister(List<BrokerIdentity> brokersToRemove, long connectionId) {
+        return run(() -> table.unregister(brokersToRemove, connectionId));
     }
 
-    /** A connection is gone: every registration that it carried ends. */
+    /** Ends all registrations of a closed connection. */
     public CompletionStage<@Nullable Void> connectionClosed(long connectionId) {
         return run(() -> table.connectionClosed(connectionId));
     }
 
-    /** A connection failed because its peer is gone without a word: its brokers end soon, unless many are lost at once. */
+    /**
+     * Handles a connection that was lost without a close. Its brokers are removed soon, unless many are lost at once.
+     */
     public CompletionStage<@Nullable Void> connectionLost(long connectionId) {
         return run(() -> table.connectionLost(connectionId, clock.monotonicNanos()));
     }
 
-    /** The answer to {@link RouteEffects#ask} came. */
+    /** Handles the response to a probe sent by {@link RouteEffects#ask}. */
     public CompletionStage<@Nullable Void> answered(long connectionId) {
         return run(() -> table.answered(connectionId));
     }
 
     /**
-     * Looks for silent brokers: asks them, suspects them, evicts them. Call it periodically.
+     * Probes, suspects and evicts unresponsive brokers. Call it periodically.
      *
-     * @param period at which it is called, to tell a late call from a silent broker
+     * @param period the interval between calls, used to distinguish a late call from an unresponsive broker
      */
     public CompletionStage<@Nullable Void> scan(Duration period) {
         return run(() -> table.scan(clock.monotonicNanos(), period));
     }
 
-    /**
-     * Replaces where writes are stopped. Topics and groups that this bears on get new values with higher revisions, all
-     * others keep theirs.
-     */
+    /** Replaces the fences. Affected topics and groups get higher revisions; all others keep theirs. */
     public CompletionStage<@Nullable Void> fence(Fences next) {
         return run(() -> table.fence(next));
     }
@@ -193,15 +192,15 @@ public final class Routes implements RouteSource {
     }
 
     /**
-     * Deletes a topic (216). Gives the names of the brokers that it was deleted from.
+     * Deletes a topic (216). Completes with the names of the brokers that it was deleted from.
      *
-     * @param cluster only from this one; null or empty for everywhere
+     * @param cluster restricts the deletion to this cluster; null or empty for all clusters
      */
     public CompletionStage<List<String>> deleteTopic(String topic, @Nullable String cluster) {
         return apply(() -> table.deleteTopic(topic, cluster));
     }
 
-    /** Enters a topic (217); an unknown broker among the queue data refuses all of it. */
+    /** Registers a topic (217). An unknown broker in the queue data fails the whole request. */
     public CompletionStage<@Nullable Void> registerTopic(String topic, List<QueueData> queues) {
         List<QueueData> copy = List.copyOf(queues);
         return run(() -> table.registerTopic(topic, copy));
@@ -214,44 +213,44 @@ public final class Routes implements RouteSource {
     }
 
     /**
-     * Answers a route query (105): the route, 17 when no broker has the topic, or 1 while an answer might be incomplete
-     * just after a start and the settings ask to wait. With restored routes, only topics that are not among them wait.
+     * Serves a route query (105). Returns the route, or 17 if no broker has the topic. If the settings require a wait
+     * after startup, returns 1 during that time, except for topics that have a route after a snapshot was restored.
      */
     public Reply route(RouteQuery query) {
         return route(query, null);
     }
 
     /**
-     * As {@link #route(RouteQuery)}, but when the asker has the current answer: a short one that says so.
+     * Like {@link #route(RouteQuery)}, but returns a short "unchanged" response if the client is up to date.
      *
-     * @param held revision of the asker's answer to the same query; null for none
+     * @param knownRevision the revision that the client has for the same query; null if it has none
      */
-    public Reply route(RouteQuery query, @Nullable String held) {
+    public Reply route(RouteQuery query, @Nullable String knownRevision) {
         Topic topic = table.view().current(query.topic());
         return isReady(topic)
-                ? answers.answer(topic, query, held)
+                ? responses.respond(topic, query, knownRevision)
                 : Reply.failed(ResponseCode.SYSTEM_ERROR, "name server not ready");
     }
 
     /**
-     * Why {@link #route(RouteQuery)} answers as it does.
+     * Explains the response of {@link #route(RouteQuery)}.
      *
-     * @param question its zone must be null or one that a route query may have
+     * @param request its zone must be null or valid for a route query
      */
-    public RouteExplanation explain(ExplainRoute question, ExplanationSources sources) {
-        RouteQuery query = new RouteQuery(question.topic(), true, question.zone());
+    public RouteExplanation explain(ExplainRoute request, ExplanationSources sources) {
+        RouteQuery query = new RouteQuery(request.topic(), true, request.zone());
         Topic topic = table.view().current(query.topic());
-        return new Explainer(table.live(), table.view().departures(), absences, sources, clock)
+        return new Explainer(table.live(), table.view().departures(), diagnoser, sources, clock)
                 .explain(
-                        question,
+                        request,
                         RouteDecision.of(topic, query.zone()),
                         isReady(topic),
-                        answers.revision(topic, query));
+                        responses.revision(topic, query));
     }
 
     @Override
-    public Reply current(RouteQuery query, @Nullable String held) {
-        return answers.answer(table.view().current(query.topic()), query, held);
+    public Reply current(RouteQuery query, @Nullable String knownRevision) {
+        return responses.respond(table.view().current(query.topic()), query, knownRevision);
     }
 
     @Override
@@ -259,17 +258,17 @@ public final class Routes implements RouteSource {
         return isReady(table.view().current(topic));
     }
 
-    /** For how long route queries are not answered yet, topics of restored routes apart; zero when they are. */
+    /** The remaining time for which route queries are rejected, except for restored topics; zero after that. */
     public Duration withheldFor() {
         Duration left = settings.serviceWait().minusNanos(clock.monotonicNanos() - startedNanos);
         return left.isNegative() ? Duration.ZERO : left;
     }
 
     /**
-     * Sets who hears of changes; nobody did before.
+     * Sets the change listener.
      *
-     * @param listener is given the name of each topic whose answers may have changed, on the writer's thread and after
-     *     the change is published: it must not block
+     * @param listener receives the name of each topic whose responses may have changed, on the writer's thread after
+     *     the change is published; must not block
      */
     public void onChange(Consumer<String> listener) {
         table.view().onChange(listener);
@@ -288,7 +287,7 @@ public final class Routes implements RouteSource {
     /**
      * Whether a topic has a route.
      *
-     * @param brokerName by way of this broker group; empty for any
+     * @param brokerName restricts the check to this broker group; empty for any group
      */
     public boolean has(String topic, String brokerName) {
         Topic known = table.view().topic(topic);
@@ -325,7 +324,7 @@ public final class Routes implements RouteSource {
         return table.live().size();
     }
 
-    /** Number of brokers that are known from the copy alone: they have not registered since the start. */
+    /** Number of brokers that come from the route snapshot and have not registered since startup. */
     public int restoredBrokerCount() {
         return (int) table.live().all().stream().filter(LiveBroker::restored).count();
     }
@@ -345,14 +344,14 @@ public final class Routes implements RouteSource {
         return known;
     }
 
-    /** Number of brokers that have fallen silent, though not for so long that they are gone. */
+    /** Number of brokers that are unresponsive but have not timed out yet. */
     public int suspectBrokerCount() {
         return (int) table.live().all().stream().filter(LiveBroker::suspect).count();
     }
 
-    /** Whether so many brokers fell silent together that this server puts it down to itself. */
+    /** Whether this server assumes that it is isolated, because many brokers became unresponsive together. */
     public boolean distrustsItself() {
-        return table.distrusting();
+        return table.isIsolated();
     }
 
     /** Number of broker groups of which no member has registered since the start. */
@@ -360,39 +359,39 @@ public final class Routes implements RouteSource {
         return (int) table.view().groups().stream().filter(Group::restored).count();
     }
 
-    /** Bytes of memory that topics and brokers take, about. */
+    /** The estimated memory of all topics and brokers, in bytes. */
     public long registeredBytes() {
         return table.view().registeredBytes();
     }
 
-    /** Bytes of the encoded route answers that are kept. */
+    /** The size of the cached route responses, in bytes. */
     public long keptAnswerBytes() {
-        return answers.keptBytes();
+        return responses.keptBytes();
     }
 
-    /** Rises with every change of any route. */
+    /** Increases with every change of any route. */
     public long revision() {
         return table.view().revision();
     }
 
-    /** Enters restored groups, which must come back within a time. */
-    CompletionStage<@Nullable Void> restore(List<RestoredGroup> groups, Duration patience) {
+    /** Adds restored groups, which must register within the timeout. */
+    CompletionStage<@Nullable Void> restore(List<RestoredGroup> groups, Duration timeout) {
         return run(() -> {
-            table.restore(groups, clock.monotonicNanos(), patience);
-            warm = !groups.isEmpty();
+            table.restore(groups, clock.monotonicNanos(), timeout);
+            restoredFromSnapshot = !groups.isEmpty();
         });
     }
 
-    /** The published routes in the form of the warm-start copy, which is about as long as the capacity. */
+    /** Encodes the published routes as a snapshot. {@code capacity} is the expected size in bytes. */
     byte[] copy(int capacity) {
-        return WarmCopyFormat.write(table.view(), capacity);
+        return RouteSnapshotFormat.write(table.view(), capacity);
     }
 
     private boolean isReady(Topic topic) {
-        return !isWaiting(settings) || (warm && !topic.isEmpty());
+        return !isWaiting(settings) || (restoredFromSnapshot && !topic.isEmpty());
     }
 
-    /** On the path of each query, so without the objects of {@link #withheldFor()}. */
+    /** Runs for each query, so it avoids the allocations of {@link #withheldFor()}. */
     private boolean isWaiting(RouteSettings current) {
         return !current.serviceWait().isZero()
                 && clock.monotonicNanos() - startedNanos < current.serviceWait().toNanos();

@@ -5,17 +5,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.protocol.route.TopicRun;
 
 /**
- * The topic runs of kept registration bodies, so that brokers which register the same topics share them. Holds nothing
- * that no body holds. Thread-safe.
+ * Interns the topic runs of cached registration bodies, so that brokers with the same topics share them. It retains
+ * only runs that a body references. Thread-safe.
  *
- * <p>One run is known per name of its first topic: brokers that register a topic differently share less, and a peer
- * cannot choose the hash of a key.
+ * <p>The pool keeps one run per name of its first topic. Brokers that register a topic differently share less, but a
+ * peer cannot choose the hash of a key.
  */
 final class RunPool {
     private final Cache<String, TopicRun> latest =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
-    /** The known run of the same bytes, or the given one, which is known from now on. */
+    /** Returns the pooled run with the same bytes. If there is none, pools and returns the given run. */
     TopicRun share(TopicRun run) {
         String first = run.topics().get(0).name();
         TopicRun known = latest.getIfPresent(first);

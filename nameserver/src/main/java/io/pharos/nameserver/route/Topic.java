@@ -6,14 +6,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic as published: everything that its answer needs. Deeply immutable; a change is a new value, so the identity of
- * the value is the validity of whatever was derived from it. A value with another answer has a higher revision.
+ * A published topic with all data for its route response. Deeply immutable: a change creates a new instance, so derived
+ * data is valid as long as its instance is current. An instance with a different response has a higher revision.
  *
- * <p>Three arrays side by side instead of maps, and shared queue data, because a name server holds hundreds of
+ * <p>It uses three parallel arrays instead of maps, and shared queue data, because a name server holds hundreds of
  * thousands of entries.
  */
 final class Topic {
-    /** What it takes of the heap that one group has a topic, about. */
+    /** The estimated heap usage of one group's entry. */
     static final long ENTRY_BYTES = 50;
 
     private static final long OWN_BYTES = 200;
@@ -56,7 +56,7 @@ final class Topic {
         return new Topic(name, revision, NO_GROUPS, NO_QUEUES, null, false, null, TopicFence.NONE);
     }
 
-    /** What it takes of the heap with the entries of all its groups, about. */
+    /** The estimated heap usage, including the entries of all groups. */
     long bytes() {
         long bytes = ownBytes(name) + ENTRY_BYTES * groups.length;
         for (int i = 0; mappings != null && i < groups.length; i++) {
@@ -65,12 +65,12 @@ final class Topic {
         return bytes;
     }
 
-    /** What a topic takes of the heap, about, whoever has it. */
+    /** The estimated heap usage of a topic without its entries. */
     static long ownBytes(String topic) {
         return OWN_BYTES + topic.length();
     }
 
-    /** What a static mapping takes of the heap, about; nothing for none. */
+    /** The estimated heap usage of a static mapping; zero for null. */
     static long bytes(@Nullable QueueMapping mapping) {
         return mapping == null
                 ? 0
@@ -105,12 +105,12 @@ final class Topic {
         return groups[index];
     }
 
-    /** Where writes to it are stopped, apart from fences of whole groups. */
+    /** The topic's own fence, which excludes fences of whole groups. */
     TopicFence fence() {
         return fence;
     }
 
-    /** Whether another fence in the place of its own would stop writes to the same of its entries. */
+    /** Whether another fence would stop writes to the same entries as the current one. */
     boolean isFencedAlikeBy(TopicFence other) {
         for (Group group : groups) {
             if (fence.holds(group) != other.holds(group)) {
@@ -124,7 +124,7 @@ final class Topic {
         return indexOf(brokerName) >= 0;
     }
 
-    /** As registered: neither fences nor a silent or missing master show here. */
+    /** The queue data as registered, unaffected by fences or by an unresponsive or missing master. */
     QueueData queue(int index) {
         return queues[index];
     }
@@ -149,7 +149,7 @@ final class Topic {
         return orderConf;
     }
 
-    /** Whether some group of it has no master that a slave could stand in for. */
+    /** Whether one of its groups has no master and allows a slave to act as the master. */
     boolean hasGroupToActFor() {
         for (Group group : groups) {
             if (group.readOnlyWithoutMaster()) {
@@ -159,7 +159,7 @@ final class Topic {
         return false;
     }
 
-    /** The topic under other settings and another fence. */
+    /** Returns a copy with other settings and another fence. */
     Topic under(long newRevision, boolean newActing, @Nullable String newOrderConf, TopicFence newFence) {
         return new Topic(name, newRevision, groups, queues, mappings, newActing, newOrderConf, newFence);
     }

@@ -5,11 +5,11 @@ import java.util.Set;
 /**
  * Where writes to one topic are stopped. Immutable.
  *
- * @param everywhere on each broker that has it
- * @param brokers on these
+ * @param everywhere whether writes are stopped on all brokers
+ * @param brokers the broker groups on which writes are stopped
  */
 public record TopicFence(boolean everywhere, Set<Fences.Name> brokers) {
-    /** Writes are stopped nowhere. */
+    /** No fence. */
     public static final TopicFence NONE = new TopicFence(false, Set.of());
 
     /** Copies the set. */
@@ -21,7 +21,7 @@ public record TopicFence(boolean everywhere, Set<Fences.Name> brokers) {
         return everywhere || holdsOn(group);
     }
 
-    /** Whether it is about this group in particular. */
+    /** Whether the fence names this group explicitly. */
     boolean holdsOn(Group group) {
         return !brokers.isEmpty() && brokers.contains(new Fences.Name(group.cluster(), group.name()));
     }

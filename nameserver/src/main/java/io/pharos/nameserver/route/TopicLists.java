@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
-/** The lists that operators ask for, from the published state. Sorted, so that equal states give equal answers. */
+/** Builds topic lists from the published state. They are sorted, so equal states give equal responses. */
 final class TopicLists {
     private static final int UNIT = 1;
     private static final int UNIT_SUBSCRIBED = 2;

@@ -6,6 +6,6 @@ public enum UnitFilter {
     UNIT,
     /** Topics with a unit subscription (312). */
     SUBSCRIBED,
-    /** Topics with a unit subscription that are no unit topics (313). */
+    /** Topics with a unit subscription that are not unit topics (313). */
     SUBSCRIBED_NOT_UNIT
 }

@@ -10,18 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last known routes on disk, so that a restarted name server doesn't tell clients that their topics don't exist.
+ * The route snapshot on disk. It keeps a restarted name server from telling clients that their topics do not exist.
  *
- * <p>{@link #restore}, {@link #saveIfDue} and {@link #saveIfChanged} block on the disk: call them from one thread of their
- * own, the second one periodically and the third at the end. They read the published state only and hold up neither writer nor queries. The
- * counters may be read by any thread.
+ * <p>{@link #restore}, {@link #saveIfDue} and {@link #saveIfChanged} block on disk I/O. Call them from one dedicated
+ * thread, the second periodically and the third at shutdown. Saving reads only the published state and blocks neither
+ * the route writer nor queries. Any thread may read the counters.
  */
 public final class WarmCopy {
     private static final Logger LOG = LoggerFactory.getLogger(WarmCopy.class);
     private static final long NEVER = -1;
 
-    /** Rest after a copy, in times of what it took: a large table that changes all the time costs 5 % of a core. */
-    private static final int REST = 19;
+    /** The pause after a snapshot, as a multiple of its duration. A large, busy table thus costs 5 % of a core. */
+    private static final int PAUSE_FACTOR = 19;
 
     private static final int FIRST_CAPACITY = 1 << 16;
 
@@ -31,68 +31,68 @@ public final class WarmCopy {
     private long savedRevision = NEVER;
     private volatile long savedAtMillis = NEVER;
     private volatile long currentAtNanos;
-    private long restUntilNanos;
+    private long pauseUntilNanos;
     private int capacity = FIRST_CAPACITY;
     private final AtomicLong failures = new AtomicLong();
-    private volatile int damagedFiles;
+    private volatile int corruptFiles;
 
     /**
-     * Creates it; nothing is read or written yet.
+     * Creates an instance without reading or writing the file.
      *
-     * @param file holds the copy; a sealed one
+     * @param file the snapshot file, which must be sealed
      */
     public WarmCopy(Routes routes, GenerationalFile file, Clock clock) {
         this.routes = routes;
         this.file = file;
         this.clock = clock;
         this.currentAtNanos = clock.monotonicNanos();
-        this.restUntilNanos = currentAtNanos;
+        this.pauseUntilNanos = currentAtNanos;
     }
 
     /**
-     * Loads the newest good copy and serves it at once, marked as restored. Call it before the first request is
-     * accepted. A copy that cannot be used is reported and the routes stay empty: brokers bring them back.
+     * Loads the newest valid snapshot and serves it immediately, marked as restored. Call it before the first request
+     * is accepted. An unusable snapshot is logged, and the routes stay empty until brokers register.
      *
-     * @param patience time within which the brokers must register before they are evicted; positive
+     * @param timeout the positive time within which restored brokers must register to avoid eviction
      */
-    public void restore(Duration patience) {
+    public void restore(Duration timeout) {
         try {
             GenerationalFile.Loaded loaded = file.load();
-            damagedFiles = loaded.problems().size();
-            loaded.problems().forEach(problem -> LOG.warn("warm-start copy corrupt problem=[{}]", problem));
+            corruptFiles = loaded.problems().size();
+            loaded.problems().forEach(problem -> LOG.warn("route snapshot corrupt problem=[{}]", problem));
             byte[] content = loaded.content().orElse(null);
             if (content == null) {
-                LOG.info("no warm-start copy file=[{}]", file.path());
+                LOG.info("no route snapshot file=[{}]", file.path());
                 return;
             }
-            List<RestoredGroup> groups = WarmCopyReader.read(content);
-            routes.restore(groups, patience).toCompletableFuture().join();
+            List<RestoredGroup> groups = RouteSnapshotReader.read(content);
+            routes.restore(groups, timeout).toCompletableFuture().join();
             currentAtNanos = clock.monotonicNanos();
             LOG.info(
                     "routes restored file=[{}] groups=[{}] topics=[{}] patienceSeconds=[{}]",
                     file.path(),
                     groups.size(),
                     routes.topicCount(),
-                    patience.toSeconds());
+                    timeout.toSeconds());
         } catch (IOException failure) {
             failures.incrementAndGet();
             LOG.warn(
-                    "warm-start copy unusable, starting with no routes file=[{}] reason=[{}]",
+                    "route snapshot unusable, starting with no routes file=[{}] reason=[{}]",
                     file.path(),
                     failure.getMessage());
         }
     }
 
-    /** Does {@link #saveIfChanged}, but leaves nineteen times as long as the last copy took between two copies. */
+    /** Calls {@link #saveIfChanged}, but only after a pause of 19 times the duration of the last snapshot. */
     public void saveIfDue() {
-        if (clock.monotonicNanos() - restUntilNanos >= 0) {
+        if (clock.monotonicNanos() - pauseUntilNanos >= 0) {
             saveIfChanged();
         }
     }
 
     /** Writes the routes if they changed since the last success. A failure is reported and tried again next time. */
     public void saveIfChanged() {
-        // Taken first: what changes while this runs is not in the copy.
+        // Read the time first, because concurrent changes may be missing from the snapshot.
         long now = clock.monotonicNanos();
         long revision = routes.revision();
         if (revision == savedRevision) {
@@ -108,10 +108,10 @@ public final class WarmCopy {
             currentAtNanos = now;
         } catch (IOException failure) {
             failures.incrementAndGet();
-            LOG.warn("warm-start copy not written file=[{}] reason=[{}]", file.path(), failure.getMessage());
+            LOG.warn("route snapshot not written file=[{}] reason=[{}]", file.path(), failure.getMessage());
         }
         long end = clock.monotonicNanos();
-        restUntilNanos = end + REST * (end - now);
+        pauseUntilNanos = end + PAUSE_FACTOR * (end - now);
     }
 
     /** Wall-clock time of the last success; -1 before the first. */
@@ -119,7 +119,7 @@ public final class WarmCopy {
         return savedAtMillis;
     }
 
-    /** Time since the copy on disk was last known to say what the routes say; since the start before that. */
+    /** The time since the snapshot was last known to match the routes; initially the time since startup. */
     public Duration age() {
         return Duration.ofNanos(clock.monotonicNanos() - currentAtNanos);
     }
@@ -129,8 +129,8 @@ public final class WarmCopy {
         return failures.get();
     }
 
-    /** Damaged files that the load set aside. */
+    /** The number of corrupt files that were moved aside during loading. */
     public int damagedFiles() {
-        return damagedFiles;
+        return corruptFiles;
     }
 }

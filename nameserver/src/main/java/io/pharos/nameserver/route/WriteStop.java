@@ -1,6 +1,6 @@
 package io.pharos.nameserver.route;
 
-/** What takes the right to write away from what a broker group registered. */
+/** A reason why write permission is removed from a broker group's registered queues. */
 enum WriteStop {
     BROKER_FENCE("a fence of the broker"),
     TOPIC_FENCE("a fence of the topic"),
@@ -14,7 +14,7 @@ enum WriteStop {
         this.clause = clause;
     }
 
-    /** For a sentence. */
+    /** The wording for use inside a sentence. */
     String clause() {
         return clause;
     }

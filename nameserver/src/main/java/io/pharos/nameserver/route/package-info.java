@@ -1,7 +1,7 @@
 /**
- * What brokers announce and what clients ask for: the route state machine of the name server. One writer applies events
- * one after the other; each topic's and each broker group's state is an immutable value that is replaced, so a reader
- * takes one reference and is done. Nothing here knows sockets, and time is a value passed in.
+ * The route state machine of the name server. A single writer applies events sequentially. The state of each topic and
+ * broker group is an immutable value that is replaced on change, so a reader needs only one reference. This package
+ * uses no sockets, and time is passed in as a value.
  */
 @NullMarked
 package io.pharos.nameserver.route;

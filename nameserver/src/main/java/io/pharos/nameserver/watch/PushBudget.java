@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the bytes of all pushes that the system has not taken yet. While they are at the bound no push begins; watchers
- * wait their turn, each at most once, and will then say what is so at that time. Thread-safe.
+ * Limits the bytes of all pushes not yet written to sockets. At the limit, no new push starts. Watchers then wait in a
+ * queue, each at most once, and send the state that is current when their turn comes. Thread-safe.
  */
 final class PushBudget {
     private final long max;
@@ -19,7 +19,7 @@ final class PushBudget {
         this.max = max;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return pending.get() < max;
     }
 
@@ -27,12 +27,12 @@ final class PushBudget {
         pending.addAndGet(bytes);
     }
 
-    void giveBack(int bytes) {
+    void release(int bytes) {
         pending.addAndGet(-bytes);
         wake();
     }
 
-    /** The watcher's turn will come. */
+    /** Queues the watcher until the budget allows a push. */
     void waitFor(Watcher watcher) {
         waiting.add(watcher);
         wake();
@@ -42,14 +42,14 @@ final class PushBudget {
         return pending.get();
     }
 
-    /** One thread at a time, which goes round again for those that came meanwhile: pushes may end as they begin. */
+    /** Only one thread runs the loop, and repeats it for calls made meanwhile: a push may complete synchronously. */
     private void wake() {
         if (calls.getAndIncrement() > 0) {
             return;
         }
         int seen = 1;
         do {
-            while (hasRoom()) {
+            while (hasCapacity()) {
                 Watcher next = waiting.poll();
                 if (next == null) {
                     break;

@@ -35,28 +35,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells connections of each change of the routes that they watch.
+ * Notifies connections of changes to the routes that they watch.
  *
- * <p>A change notes its topic, and all watchers of the noted topics are told what is so then: at once after a quiet time,
- * else when the time for which changes are collected is over. Nothing is lost: a subscription is entered before its first state is read, and a change is published before its watchers are looked for.
+ * <p>A change marks its topic, and all watchers of marked topics are sent the current state. This happens immediately
+ * after a quiet period, otherwise at the end of the coalescing interval. No change is lost: a subscription is added
+ * before its first state is read, and a change is published before its watchers are looked up.
  *
- * <p>{@link #watch} and {@link #unwatch} take their time and belong to one thread; all other methods are thread-safe and may
- * be called on an event loop or the route writer.
+ * <p>{@link #watch} and {@link #unwatch} can be slow and must be called from a single thread. All other methods are
+ * thread-safe and may be called on an event loop or the route writer.
  */
 public final class RouteWatch implements ConnectionListener {
     private static final Logger LOG = LoggerFactory.getLogger(RouteWatch.class);
 
-    /** What a watched topic takes, about; by measurement. */
+    /** The measured approximate memory of a watched topic. */
     private static final long TOPIC_BYTES = 200;
 
-    /** Routes that the answer to a watch list holds at most; the others are pushed. */
-    private static final int ANSWER_BYTES = 1 << 20;
+    /** The maximum bytes of routes in the response to a watch request. The remaining routes are pushed. */
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private final RouteSource source;
     private final WatchLimits limits;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final NewsRoom news;
+    private final RouteUpdateCache updates;
     private final PushBudget budget;
     private final WatchCounts counts = new WatchCounts();
     private final LogLimiter stuckLines;
@@ -71,27 +72,27 @@ public final class RouteWatch implements ConnectionListener {
     /**
      * Creates it without watchers.
      *
-     * @param source of the routes; who changes them calls {@link #changed}
-     * @param maxKeptBytes bound for encoded news that are kept
-     * @param scheduler collects changes
+     * @param source supplies the routes; its owner must call {@link #changed} after each change
+     * @param maxCacheBytes the maximum size of the cache of encoded updates
+     * @param scheduler runs the coalesced pushes
      */
-    public RouteWatch(RouteSource source, WatchLimits limits, long maxKeptBytes, Clock clock, Scheduler scheduler) {
+    public RouteWatch(RouteSource source, WatchLimits limits, long maxCacheBytes, Clock clock, Scheduler scheduler) {
         this.source = source;
         this.limits = limits;
         this.clock = clock;
         this.stuckLines = new LogLimiter(clock, "watching connections that were closed", Duration.ofSeconds(10), 20);
         this.scheduler = scheduler;
-        this.news = new NewsRoom(source, maxKeptBytes);
+        this.updates = new RouteUpdateCache(source, maxCacheBytes);
         this.budget = new PushBudget(limits.pendingBytes());
         this.lastFlushNanos = clock.monotonicNanos() - limits.coalescing().toNanos();
     }
 
-    /** Topics that a watch list may have. */
+    /** The maximum number of topics in a watch list. */
     public int maxTopics() {
         return limits.topicsPerConnection();
     }
 
-    /** The refusal of a list that is longer. */
+    /** Counts a watch list that is too long and returns the error for it. */
     public RequestFailed tooManyTopics() {
         counts.refused.increment();
         return new RequestFailed(
@@ -101,61 +102,63 @@ public final class RouteWatch implements ConnectionListener {
     }
 
     /**
-     * Watches topics over a connection, or changes what is asked of those that it watches; all of them or none.
+     * Subscribes a connection to topics, or changes the queries of its existing subscriptions. Either all topics are
+     * accepted or none.
      *
-     * @param list names and the revisions that the peer holds
-     * @param asked what is asked about a topic, always the same for the same name
-     * @return the states as the body of the answer; what does not fit is pushed
-     * @throws RequestFailed naming what is wrong
+     * @param list the topic names and the revisions that the client has
+     * @param queryFor returns the query for a topic, always the same one for the same name
+     * @return the response body with the route states; those that do not fit are pushed
+     * @throws RequestFailed if the list is rejected; the message says why
      */
-    public byte[] watch(Connection connection, WatchList list, Function<String, RouteQuery> asked) {
+    public byte[] watch(Connection connection, WatchList list, Function<String, RouteQuery> queryFor) {
         list.topics().keySet().forEach(this::check);
         if (list.topics().isEmpty()) {
             return RouteStates.encode(List.of());
         }
-        admit(watchers.get(connection.id()), list.topics().keySet(), asked);
+        admit(watchers.get(connection.id()), list.topics().keySet(), queryFor);
         Watcher watcher = watcherOf(connection);
-        int room = ANSWER_BYTES;
+        int remainingBytes = MAX_RESPONSE_BYTES;
         boolean pushed = false;
         List<byte[]> states = new ArrayList<>(list.topics().size());
         for (Map.Entry<String, Optional<String>> topic : list.topics().entrySet()) {
-            RouteQuery query = asked.apply(canonical(topic.getKey()));
-            RouteQuery before = watcher.asked(query.topic());
+            RouteQuery query = queryFor.apply(canonical(topic.getKey()));
+            RouteQuery before = watcher.queryOf(query.topic());
             if (before != null && !before.equals(query)) {
-                detach(query.topic(), watcher.leave(query.topic()));
+                detach(query.topic(), watcher.unsubscribe(query.topic()));
             }
-            Subscription subscription = watcher.enter(query, this::attach);
+            Subscription subscription = watcher.subscribe(query, this::attach);
             if (subscription == null) {
                 break;
             }
-            News now = watcher.tell(subscription, topic.getValue().orElse(null), room);
+            RouteUpdate now =
+                    watcher.initialState(subscription, topic.getValue().orElse(null), remainingBytes);
             if (now == null) {
                 pushed = true;
             } else {
                 states.add(now.entry());
-                room -= now.state() == RouteStates.State.EXISTS ? now.entry().length : 0;
+                remainingBytes -= now.state() == RouteStates.State.EXISTS ? now.entry().length : 0;
             }
         }
         if (!connection.isOpen()) {
             end(watcher);
         } else if (pushed) {
-            // Not at once, so that the answer is likely to be first.
+            // Delay the push, so that the response is likely to arrive first.
             scheduler.schedule(limits.coalescing(), watcher::push);
         }
         return RouteStates.encode(states);
     }
 
-    /** Forgets topics that a connection watches; does nothing about others. */
+    /** Unsubscribes a connection from topics. Topics that it does not watch are ignored. */
     public void unwatch(Connection connection, Collection<String> names) {
         Watcher watcher = watchers.get(connection.id());
         if (watcher != null) {
             for (String name : names) {
-                detach(name, watcher.leave(name));
+                detach(name, watcher.unsubscribe(name));
             }
         }
     }
 
-    /** Forgets all topics that a connection watches. */
+    /** Unsubscribes a connection from all topics. */
     public void unwatchAll(Connection connection) {
         Watcher watcher = watchers.remove(connection.id());
         if (watcher != null) {
@@ -168,13 +171,13 @@ public final class RouteWatch implements ConnectionListener {
         unwatchAll(connection);
     }
 
-    /** The answers about a topic may have changed; call it after the change can be seen. */
+    /** Reports that a topic's route may have changed. Call it after the change is visible. */
     public void changed(String topic) {
         WatchedTopic watched = topics.get(topic);
         if (watched == null) {
             return;
         }
-        if (watched.noteChange()) {
+        if (watched.markChanged()) {
             changed.add(watched);
         } else {
             counts.coalesced.increment();
@@ -184,7 +187,7 @@ public final class RouteWatch implements ConnectionListener {
         }
     }
 
-    /** Closes the connections of peers that do not take what they are told. Call it periodically. */
+    /** Closes the connections of clients that do not read their pushes. Call it periodically. */
     public void closeStuck() {
         for (Watcher watcher : watchers.values()) {
             if (watcher.isStuck(limits.patience())) {
@@ -200,42 +203,42 @@ public final class RouteWatch implements ConnectionListener {
         }
     }
 
-    /** Connections that watch. */
+    /** The number of watching connections. */
     public int watchers() {
         return watchers.size();
     }
 
-    /** Topics that connections watch, one watched by two counted twice. */
+    /** The number of subscriptions, that is, pairs of connection and topic. */
     public int subscriptions() {
         return subscriptions.get();
     }
 
-    /** Bytes of memory that what is watched takes, about. */
+    /** The estimated memory of all subscriptions and watched topics, in bytes. */
     public long heldBytes() {
         return heldBytes.get();
     }
 
-    /** Pushes so far. */
+    /** The total number of pushes. */
     public long pushes() {
         return counts.pushes.sum();
     }
 
-    /** Changes so far that went with another one's push. */
+    /** The total number of changes that were coalesced into another push. */
     public long coalesced() {
         return counts.coalesced.sum();
     }
 
-    /** Watch lists so far that were over a bound. */
+    /** The total number of watch lists rejected for exceeding a limit. */
     public long refused() {
         return counts.refused.sum();
     }
 
-    /** Connections so far that were closed because they did not take a push. */
+    /** The total number of connections closed for not reading a push. */
     public long stuck() {
         return counts.stuck.sum();
     }
 
-    /** Bytes of pushes that the system has not taken yet. */
+    /** The bytes of pushes not yet written to sockets. */
     public long pendingBytes() {
         return budget.pending();
     }
@@ -250,7 +253,7 @@ public final class RouteWatch implements ConnectionListener {
         scheduled.set(false);
         Set<Watcher> touched = new LinkedHashSet<>();
         for (WatchedTopic watched = changed.poll(); watched != null; watched = changed.poll()) {
-            watched.forgetChange();
+            watched.clearChanged();
             for (Subscription subscription : watched.subscriptions()) {
                 subscription.watcher().changed(subscription);
                 touched.add(subscription.watcher());
@@ -270,31 +273,31 @@ public final class RouteWatch implements ConnectionListener {
     }
 
     private Watcher watcherOf(Connection connection) {
-        return watchers.computeIfAbsent(connection.id(), id -> new Watcher(connection, news, budget, counts, clock));
+        return watchers.computeIfAbsent(connection.id(), id -> new Watcher(connection, updates, budget, counts, clock));
     }
 
-    /** Refuses what would go over a bound. */
-    private void admit(@Nullable Watcher watcher, Set<String> names, Function<String, RouteQuery> asked) {
+    /** Rejects a watch list that would exceed a limit. */
+    private void admit(@Nullable Watcher watcher, Set<String> names, Function<String, RouteQuery> queryFor) {
         int fresh = 0;
         long bytes = heldBytes.get();
         for (String name : names) {
-            RouteQuery before = watcher == null ? null : watcher.asked(name);
+            RouteQuery before = watcher == null ? null : watcher.queryOf(name);
             fresh += before == null ? 1 : 0;
-            bytes += Subscription.bytes(asked.apply(name)) - (before == null ? 0 : Subscription.bytes(before));
+            bytes += Subscription.bytes(queryFor.apply(name)) - (before == null ? 0 : Subscription.bytes(before));
             bytes += topics.containsKey(name) ? 0 : topicBytes(name);
         }
         if ((watcher == null ? 0 : watcher.size()) + fresh > limits.topicsPerConnection()) {
             throw tooManyTopics();
         }
         if (subscriptions.get() + fresh > limits.subscriptions()) {
-            throw overBound(limits.subscriptions() + " topics", "watchMaxSubscriptions");
+            throw limitExceeded(limits.subscriptions() + " topics", "watchMaxSubscriptions");
         }
         if (bytes > limits.bytes()) {
-            throw overBound("what fits " + limits.bytes() + " bytes", "watchMaxBytes");
+            throw limitExceeded("what fits " + limits.bytes() + " bytes", "watchMaxBytes");
         }
     }
 
-    private RequestFailed overBound(String bound, String key) {
+    private RequestFailed limitExceeded(String bound, String key) {
         counts.refused.increment();
         return new RequestFailed(
                 ResponseCode.SYSTEM_ERROR,

@@ -3,9 +3,9 @@ package io.pharos.nameserver.watch;
 import io.pharos.nameserver.route.RouteQuery;
 import org.jspecify.annotations.Nullable;
 
-/** One topic that one connection watches. All but the slot belongs to the watcher's lock. */
+/** One topic that one connection watches. The watcher's lock guards all fields except the slot. */
 final class Subscription {
-    /** What one takes, about; by measurement. */
+    /** The measured approximate memory of a subscription. */
     private static final long BYTES = 110;
 
     private final Watcher watcher;
@@ -13,12 +13,12 @@ final class Subscription {
     /** Index in the topic's list; belongs to {@link WatchedTopic}. */
     int slot = -1;
 
-    /** What the watcher asks about the topic. */
+    /** The watcher's query for the topic. */
     final RouteQuery query;
 
-    /** Revision of the state that the watcher was told last; null for none. */
+    /** The revision last sent to the watcher; null if there is none. */
     @Nullable
-    String told;
+    String sentRevision;
 
     /** Whether the topic may have changed since. */
     boolean dirty;
@@ -28,7 +28,7 @@ final class Subscription {
         this.query = query;
     }
 
-    /** Bytes of memory that a subscription takes, about, the topic's name apart. */
+    /** The estimated memory of a subscription in bytes, excluding the topic name. */
     static long bytes(RouteQuery query) {
         return BYTES + (query.zone() == null ? 0 : query.zone().length());
     }

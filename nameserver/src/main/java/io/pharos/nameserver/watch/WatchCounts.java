@@ -2,7 +2,7 @@ package io.pharos.nameserver.watch;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What route watch has done so far. Thread-safe. */
+/** The counters of route watch. Thread-safe. */
 final class WatchCounts {
     final LongAdder pushes = new LongAdder();
     final LongAdder coalesced = new LongAdder();

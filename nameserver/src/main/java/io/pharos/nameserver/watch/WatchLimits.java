@@ -3,14 +3,14 @@ package io.pharos.nameserver.watch;
 import java.time.Duration;
 
 /**
- * Bounds of route watch. Immutable.
+ * The limits of route watch. Immutable.
  *
  * @param topicsPerConnection topics that one connection may watch; 1 or more
- * @param subscriptions topics that all connections together may watch, one watched by two counted twice; 1 or more
- * @param bytes of memory that all of them may take, about; 1 or more
- * @param pendingBytes bytes of pushes that the system has not taken yet, beyond which no further push begins; 1 or more
- * @param coalescing from one time that watchers are told to the next, for which changes are collected; zero or more
- * @param patience how long a peer may take for one push before its connection is closed; positive
+ * @param subscriptions the maximum number of pairs of connection and topic; 1 or more
+ * @param bytes the maximum estimated memory of all subscriptions; 1 or more
+ * @param pendingBytes the bytes of pushes not yet written to sockets, above which no new push starts; 1 or more
+ * @param coalescing the minimum interval between pushes, during which changes are collected; zero or more
+ * @param patience the time that a client has to read one push before its connection is closed; positive
  */
 public record WatchLimits(
         int topicsPerConnection,

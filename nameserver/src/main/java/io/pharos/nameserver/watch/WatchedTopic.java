@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A topic that somebody watches. Thread-safe. */
+/** A topic with at least one watcher. Thread-safe. */
 final class WatchedTopic {
     private final String name;
     private final List<Subscription> subscriptions = new ArrayList<>(1);
@@ -14,7 +14,7 @@ final class WatchedTopic {
         this.name = name;
     }
 
-    /** The one String object that stands for the name everywhere. */
+    /** The shared String instance for the topic name. */
     String name() {
         return name;
     }
@@ -24,7 +24,7 @@ final class WatchedTopic {
         subscriptions.add(subscription);
     }
 
-    /** Whether nobody watches it any more. */
+    /** Removes a subscription and returns whether none is left. */
     synchronized boolean remove(Subscription subscription) {
         int slot = subscription.slot;
         if (slot >= 0) {
@@ -42,13 +42,13 @@ final class WatchedTopic {
         return List.copyOf(subscriptions);
     }
 
-    /** Notes a change; false when one was noted already. */
-    boolean noteChange() {
+    /** Marks the topic as changed. Returns false if it was already marked. */
+    boolean markChanged() {
         return changed.compareAndSet(false, true);
     }
 
-    /** What is noted from now on is another change. */
-    void forgetChange() {
+    /** Clears the mark, so that the next change counts as a new one. */
+    void clearChanged() {
         changed.set(false);
     }
 }

@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection that watches: which topics, what it was told of each, and which may have changed since. At most one push
- * is under way; what changes meanwhile is marked, not queued, so that a slow reader gets the latest state. Thread-safe.
+ * One watching connection: its topics, the revision last sent for each, and which may have changed since. At most one
+ * push is in flight. Changes during a push are marked, not queued, so a slow reader gets the latest state. Thread-safe.
  */
 final class Watcher {
-    /** A push takes no further topic when it is this long. */
+    /** No more topics are added to a push that has reached this size. */
     private static final int PUSH_BYTES = 64 * 1024;
 
     private final Connection connection;
-    private final NewsRoom news;
+    private final RouteUpdateCache updates;
     private final PushBudget budget;
     private final WatchCounts counts;
     private final Clock clock;
@@ -37,9 +37,9 @@ final class Watcher {
     private boolean waiting;
     private boolean ended;
 
-    Watcher(Connection connection, NewsRoom news, PushBudget budget, WatchCounts counts, Clock clock) {
+    Watcher(Connection connection, RouteUpdateCache updates, PushBudget budget, WatchCounts counts, Clock clock) {
         this.connection = connection;
-        this.news = news;
+        this.updates = updates;
         this.budget = budget;
         this.counts = counts;
         this.clock = clock;
@@ -53,19 +53,19 @@ final class Watcher {
         return subscriptions.size();
     }
 
-    /** What is asked about a topic; null when it is not watched. */
-    synchronized @Nullable RouteQuery asked(String topic) {
+    /** Returns the query for a topic, or null if the topic is not watched. */
+    synchronized @Nullable RouteQuery queryOf(String topic) {
         Subscription known = subscriptions.get(topic);
         return known == null ? null : known.query;
     }
 
     /**
-     * Enters a topic, unless it is watched: then the same must be asked as before.
+     * Subscribes to a topic. If it is already watched, the query must be the same as before.
      *
-     * @param onFresh is given the subscription of a topic that was not watched, before anything can end it
+     * @param onCreated receives a new subscription before anything can end it
      * @return null when the connection has ended
      */
-    synchronized @Nullable Subscription enter(RouteQuery query, Consumer<Subscription> onFresh) {
+    synchronized @Nullable Subscription subscribe(RouteQuery query, Consumer<Subscription> onCreated) {
         if (ended) {
             return null;
         }
@@ -75,34 +75,35 @@ final class Watcher {
         }
         Subscription fresh = new Subscription(this, query);
         subscriptions.put(query.topic(), fresh);
-        onFresh.accept(fresh);
+        onCreated.accept(fresh);
         return fresh;
     }
 
     /**
-     * What is to be answered about a topic that was entered.
+     * Returns the state of a subscribed topic for the watch response.
      *
-     * @param held revision that the peer holds; null for none
-     * @param room bytes that a route may have; one that has more is pushed
-     * @return null when it is pushed
+     * @param knownRevision the revision that the client has; null if it has none
+     * @param maxBytes the maximum size of the route in bytes; a larger route is pushed
+     * @return null if the route is pushed instead
      */
-    synchronized @Nullable News tell(Subscription subscription, @Nullable String held, int room) {
-        News now = news.now(subscription.query, held);
-        if (now.state() == RouteStates.State.EXISTS && now.entry().length > room) {
-            subscription.told = held;
+    synchronized @Nullable RouteUpdate initialState(
+            Subscription subscription, @Nullable String knownRevision, int maxBytes) {
+        RouteUpdate now = updates.now(subscription.query, knownRevision);
+        if (now.state() == RouteStates.State.EXISTS && now.entry().length > maxBytes) {
+            subscription.sentRevision = knownRevision;
             mark(subscription);
             return null;
         }
-        subscription.told = now.revision();
+        subscription.sentRevision = now.revision();
         return now;
     }
 
-    /** Takes a topic out; null when it is not watched. */
-    synchronized @Nullable Subscription leave(String topic) {
+    /** Removes and returns a subscription; null if the topic is not watched. */
+    synchronized @Nullable Subscription unsubscribe(String topic) {
         return subscriptions.remove(topic);
     }
 
-    /** No push follows. Gives what was watched, once. */
+    /** Stops all pushes, and removes and returns the subscriptions. */
     synchronized List<Subscription> end() {
         ended = true;
         List<Subscription> all = List.copyOf(subscriptions.values());
@@ -118,7 +119,7 @@ final class Watcher {
         }
     }
 
-    /** Sends what has changed, unless a push is under way: then it follows that one. */
+    /** Sends the changed routes. If a push is in flight, they are sent after it. */
     void push() {
         ByteBuffer body = begin();
         if (body != null) {
@@ -134,7 +135,7 @@ final class Watcher {
         }
     }
 
-    /** Its turn has come after it had to wait. */
+    /** Resumes after waiting for the push budget. */
     void resume() {
         synchronized (this) {
             waiting = false;
@@ -142,18 +143,18 @@ final class Watcher {
         push();
     }
 
-    /** Whether one push takes longer than it may. */
-    synchronized boolean isStuck(Duration patience) {
-        return pushing && clock.monotonicNanos() - pushingSinceNanos > patience.toNanos();
+    /** Whether the push in flight has exceeded the timeout. */
+    synchronized boolean isStuck(Duration timeout) {
+        return pushing && clock.monotonicNanos() - pushingSinceNanos > timeout.toNanos();
     }
 
-    /** The body of the next push, which is under way from now on; null when there is none or it has to wait. */
+    /** Starts the next push and returns its body. Returns null if there is nothing to send or it must wait. */
     private @Nullable ByteBuffer begin() {
         synchronized (this) {
             if (pushing || waiting || dirty.isEmpty()) {
                 return null;
             }
-            if (budget.hasRoom()) {
+            if (budget.hasCapacity()) {
                 ByteBuffer body = nextBody();
                 pushing = body != null;
                 pushingSinceNanos = clock.monotonicNanos();
@@ -166,7 +167,7 @@ final class Watcher {
     }
 
     private @Nullable ByteBuffer nextBody() {
-        List<News> changes = new ArrayList<>(1);
+        List<RouteUpdate> changes = new ArrayList<>(1);
         int bytes = 0;
         while (bytes < PUSH_BYTES && !dirty.isEmpty()) {
             Subscription subscription = dirty.remove();
@@ -174,9 +175,9 @@ final class Watcher {
             if (!isCurrent(subscription)) {
                 continue;
             }
-            News now = news.now(subscription.query, subscription.told);
+            RouteUpdate now = updates.now(subscription.query, subscription.sentRevision);
             if (!now.isUnchanged()) {
-                subscription.told = now.revision();
+                subscription.sentRevision = now.revision();
                 changes.add(now);
                 bytes += now.entry().length;
             }
@@ -185,8 +186,8 @@ final class Watcher {
             case 0 -> null;
             case 1 -> changes.get(0).alone().duplicate();
             default ->
-                ByteBuffer.wrap(
-                        RouteStates.encode(changes.stream().map(News::entry).toList()));
+                ByteBuffer.wrap(RouteStates.encode(
+                        changes.stream().map(RouteUpdate::entry).toList()));
         };
     }
 
@@ -194,7 +195,7 @@ final class Watcher {
         synchronized (this) {
             pushing = false;
             if (failure != null) {
-                // What it said is lost: only a new connection, on which the peer says what it holds, makes that good.
+                // The update is lost. Only a reconnect, where the client sends its revisions, recovers it.
                 ended = true;
                 dirty.clear();
             }
@@ -202,7 +203,7 @@ final class Watcher {
         if (failure != null) {
             connection.close();
         }
-        budget.giveBack(bytes);
+        budget.release(bytes);
     }
 
     private void mark(Subscription subscription) {

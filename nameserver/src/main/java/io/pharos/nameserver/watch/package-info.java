@@ -1,4 +1,4 @@
-/** Route watch: clients that are told of each change of the routes they asked about. */
+/** Route watch: pushes route changes to the clients that subscribed to them. */
 @NullMarked
 package io.pharos.nameserver.watch;
 

@@ -21,14 +21,14 @@ class OwnershipTest {
     private final Ownership owners = new Ownership(() -> credentials);
 
     @Test
-    void withoutCredentialsNamesAreAnybodys() {
+    void unclaimedNamesAreOpenToAnyone() {
         passes("a", null);
         passes("a", null);
         owners.check("UNREGISTER_BROKER", "a", null);
     }
 
     @Test
-    void whoRegistersWithACredentialOwnsTheName() {
+    void signedRegistrationClaimsTheName() {
         passes("a", null);
         passes("a", "one");
         fails("a", null);
@@ -42,7 +42,7 @@ class OwnershipTest {
     }
 
     @Test
-    void aNameThatTheFileGivesIsTakenByNobodyElseEvenFirst() {
+    void nameAssignedInTheFileCannotBeClaimedByOthers() {
         fails("named", null);
         fails("named", "one");
         passes("named", "spare");
@@ -51,7 +51,7 @@ class OwnershipTest {
     }
 
     @Test
-    void aCredentialThatIsTakenOutOfTheFileOwnsNothingAnyMore() {
+    void removedCredentialLosesItsClaims() {
         passes("a", "one");
         credentials = credentials("{\"credentials\": [{\"accessKey\": \"two\", \"secretKey\": \"x\"}]}");
         passes("a", "two");

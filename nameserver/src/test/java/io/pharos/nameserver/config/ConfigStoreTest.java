@@ -24,13 +24,13 @@ class ConfigStoreTest {
     private static final Who PEER = new Who("10.0.0.9:1234", null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path operatorsFile = Path.of("");
 
     @BeforeEach
     void writeTheOperatorsFile() throws IOException {
-        operatorsFile = Files.writeString(folder.resolve("ns.properties"), "#mine\nwaitSecondsForService=50\n");
+        operatorsFile = Files.writeString(directory.resolve("ns.properties"), "#mine\nwaitSecondsForService=50\n");
     }
 
     @Test
@@ -55,7 +55,7 @@ class ConfigStoreTest {
                 "dataDir",
                 "tls.server.keyPath"
             })
-    void placesAreBlackListed(String key) throws Exception {
+    void pathAndAddressKeysAreBlackListed(String key) throws Exception {
         ConfigStore<LiveSettings> store = open();
 
         assertThatThrownBy(() -> store.update("orderMessageEnable=true\n" + key + "=x", PEER))
@@ -100,7 +100,7 @@ class ConfigStoreTest {
     }
 
     @Test
-    void malformedTextIsAnsweredAsTheOriginalDoes() throws Exception {
+    void malformedTextGetsTheApacheRemark() throws Exception {
         assertThatThrownBy(() -> open().update("a=\\u12", PEER))
                 .isInstanceOfSatisfying(RequestFailed.class, refused -> {
                     assertThat(refused.code()).isEqualTo(1);
@@ -110,7 +110,7 @@ class ConfigStoreTest {
 
     @Test
     void anUpdateThatCannotBeStoredIsRefused() throws Exception {
-        Files.writeString(folder.resolve("data"), "in the way");
+        Files.writeString(directory.resolve("data"), "in the way");
         ConfigStore<LiveSettings> store = open();
 
         assertThatThrownBy(() -> store.update("orderMessageEnable=true", PEER))
@@ -120,11 +120,11 @@ class ConfigStoreTest {
     }
 
     @Test
-    void aDamagedUpdateFileFallsBackToTheOneBefore() throws Exception {
+    void corruptUpdateFileFallsBackToThePreviousGeneration() throws Exception {
         ConfigStore<LiveSettings> store = open();
         store.update("waitSecondsForService=1", PEER);
         store.update("waitSecondsForService=2", PEER);
-        Files.writeString(folder.resolve("data").resolve("live.gen-2"), "garbled");
+        Files.writeString(directory.resolve("data").resolve("live.gen-2"), "garbled");
 
         ConfigStore<LiveSettings> reopened = open();
 
@@ -135,7 +135,7 @@ class ConfigStoreTest {
     private ConfigStore<LiveSettings> open() throws Exception {
         NameServerConfig config = NameServerConfig.reader()
                 .file(operatorsFile)
-                .flags(Map.of("dataDir", folder.resolve("data").toString()))
+                .flags(Map.of("dataDir", directory.resolve("data").toString()))
                 .build();
         return config.inForce(
                 FileOps.system(), new LogLimiter(new ManualClock(), "updates", Duration.ofSeconds(10), 2));

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NameServerConfigTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theDefaultsAreThoseOfTheOriginal() throws InvalidConfig {
+    void defaultsMatchApacheRocketMq() throws InvalidConfig {
         NameServerConfig config = NameServerConfig.reader()
                 .systemProperties(Map.of("user.home", "/home/mq", "tls.config.file", ""))
                 .build();
@@ -58,8 +58,8 @@ class NameServerConfigTest {
     }
 
     @Test
-    void anOperatorsFileOfTheOriginalStartsAndSaysWhatHasNoEffect() throws Exception {
-        Path file = Files.writeString(folder.resolve("ns.properties"), """
+    void acceptsAnApacheFileAndReportsIgnoredKeys() throws Exception {
+        Path file = Files.writeString(directory.resolve("ns.properties"), """
                 # a comment
                 listenPort=9877
                 orderMessageEnable=true
@@ -90,7 +90,7 @@ class NameServerConfigTest {
     @Test
     void everyBadValueIsListedInOneMessage() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("ns.properties"),
+                directory.resolve("ns.properties"),
                 "listenPort=70000\nclientSigned=ja\nclusterTest=true\nenableControllerInNamesrv=true\n");
 
         assertThatThrownBy(() -> NameServerConfig.reader().file(file).build())
@@ -126,7 +126,7 @@ class NameServerConfigTest {
     }
 
     @Test
-    void aSuspicionLeavesTimeForAnAnswerUnlessNobodyIsAsked() throws InvalidConfig {
+    void suspectTimeoutMustAllowForAProbeResponseUnlessProbesAreOff() throws InvalidConfig {
         assertThatThrownBy(() -> NameServerConfig.reader()
                         .flags(Map.of(
                                 "probeAfterMillis", "5000", "suspectAfterMillis", "5500", "lostHostMillis", "1999"))
@@ -165,30 +165,30 @@ class NameServerConfigTest {
     @Test
     void aFileThatCannotBeReadIsNamed() {
         assertThatThrownBy(() -> NameServerConfig.reader()
-                        .file(folder.resolve("missing.properties"))
+                        .file(directory.resolve("missing.properties"))
                         .build())
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("missing.properties");
     }
 
     @Test
-    void flagsWinOverTheFileAndAnOwnDataFolderTakesTheKvFileAlong() throws Exception {
-        Path file = Files.writeString(folder.resolve("ns.properties"), "listenPort=1\n");
+    void flagsOverrideTheFileAndTheKvFileFollowsTheDataDirectory() throws Exception {
+        Path file = Files.writeString(directory.resolve("ns.properties"), "listenPort=1\n");
 
         NameServerConfig config = NameServerConfig.reader()
                 .file(file)
-                .flags(Map.of("listenPort", "2", "dataDir", folder.toString()))
+                .flags(Map.of("listenPort", "2", "dataDir", directory.toString()))
                 .build();
 
         assertThat(config.whole(ServerKeys.LISTEN_PORT)).isEqualTo(2);
-        assertThat(config.kvFile()).isEqualTo(folder.resolve("kvConfig.json"));
-        assertThat(config.dataFolder()).isEqualTo(folder);
+        assertThat(config.kvFile()).isEqualTo(directory.resolve("kvConfig.json"));
+        assertThat(config.dataFolder()).isEqualTo(directory);
     }
 
     @Test
-    void theTlsFileWinsOverSystemPropertiesButForTheMode() throws Exception {
+    void tlsFileOverridesSystemPropertiesExceptTheMode() throws Exception {
         Path tls = Files.writeString(
-                folder.resolve("tls.properties"),
+                directory.resolve("tls.properties"),
                 "tls.server.mode=disabled\ntls.server.certPath=/cert\ntls.server.keyPassword=secret\n");
 
         NameServerConfig config = NameServerConfig.reader()
@@ -206,8 +206,8 @@ class NameServerConfigTest {
 
     @Test
     void outgoingTlsIsSetBySystemPropertyOrPropertiesFileOrFollowsTheMode() throws Exception {
-        Path file = Files.writeString(folder.resolve("ns.properties"), "useTLS=true\n");
-        Path tls = Files.writeString(folder.resolve("tls.properties"), "tls.enable=true\ntls.client.keyPath=/key\n");
+        Path file = Files.writeString(directory.resolve("ns.properties"), "useTLS=true\n");
+        Path tls = Files.writeString(directory.resolve("tls.properties"), "tls.enable=true\ntls.client.keyPath=/key\n");
 
         assertThat(outgoingTls(Map.of())).isFalse();
         assertThat(outgoingTls(Map.of("tls.enable", "true"))).isTrue();
@@ -234,7 +234,7 @@ class NameServerConfigTest {
     }
 
     @Test
-    void passwordsAreShownToNobody() throws Exception {
+    void passwordsAreNeverPrinted() throws Exception {
         NameServerConfig config = NameServerConfig.reader()
                 .systemProperties(
                         Map.of("tls.server.keyPassword", "secret-one", "tls.client.keyPassword", "secret-two"))

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a name server makes of what its fellows answer. */
+/** Tests how a name server processes the responses of its peers. */
 class FellowsTest implements RouteEffects {
     private static final SeenBroker A = new SeenBroker("c", "a", 0, "a:1");
     private static final SeenBroker B = new SeenBroker("c", "b", 0, "b:1");
@@ -57,80 +57,79 @@ class FellowsTest implements RouteEffects {
             null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ManualClock clock = new ManualClock();
-    private final List<String> asked = new ArrayList<>();
-    private final List<Request> questions = new ArrayList<>();
+    private final List<String> polled = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
     private @Nullable Supplier<Credential> credential;
-    private CompletableFuture<Command> answer = new CompletableFuture<>();
+    private CompletableFuture<Command> response = new CompletableFuture<>();
     private FenceStore store;
-    private Fellows fellows;
+    private Fellows peers;
 
     @BeforeEach
     void start() throws IOException {
-        store = FenceStore.open(folder.resolve("n1"), FileOps.system(), clock, "n1");
-        fellows = fellows();
+        store = FenceStore.open(directory.resolve("n1"), FileOps.system(), clock, "n1");
+        peers = newPeers();
     }
 
     @Test
-    void decisionsOfAFellowAreTakenOverOnce() {
-        answers(news("n2", STOP));
-        fellows.poll();
-        fellows.poll();
+    void peerDecisionsAreLearnedOnce() {
+        respondWith(news("n2", STOP));
+        peers.poll();
+        peers.poll();
 
         assertThat(store.inForce()).containsExactly(STOP);
-        assertThat(fellows.learned()).isEqualTo(1);
+        assertThat(peers.learned()).isEqualTo(1);
         assertThat(entry().state()).isEqualTo("answering");
     }
 
     @Test
     void aReplayedMessageBringsNothingBack() throws IOException {
         byte[] recorded = news("n2", STOP);
-        answers(recorded);
-        fellows.poll();
+        respondWith(recorded);
+        peers.poll();
         store.allow(List.of(STOP.key()), STOP.by(), "done");
 
-        answers(recorded);
-        fellows.poll();
+        respondWith(recorded);
+        peers.poll();
 
         assertThat(store.inForce()).isEmpty();
-        assertThat(fellows.learned()).isEqualTo(1);
+        assertThat(peers.learned()).isEqualTo(1);
     }
 
     @Test
-    void withACredentialQuestionsAreSignedAndOnlySignedAnswersToThemCount() {
+    void withACredentialPollsAreSignedAndNeedMatchingSignedResponses() {
         Credential secret = new Credential("servers", "hush");
         credential = () -> secret;
-        fellows = fellows();
+        peers = newPeers();
         byte[] news = news("n2", STOP);
 
         refuses("no signature", nonce -> command(0, news));
-        assertThat(Signatures.areSigned(
-                        questions.get(0).toExt(), questions.get(0).body(), secret))
+        assertThat(Signatures.areSigned(requests.get(0).toExt(), requests.get(0).body(), secret))
                 .isTrue();
-        String earlier = String.valueOf(questions.get(0).toExt().get("nonce"));
-        refuses("an answer to an earlier question", nonce -> signed(answerTo(earlier), news, secret));
-        refuses("a guessed secret", nonce -> signed(answerTo(nonce), news, new Credential("servers", "guess")));
-        refuses("another credential", nonce -> signed(answerTo(nonce), news, new Credential("others", "hush")));
+        String earlier = String.valueOf(requests.get(0).toExt().get("nonce"));
+        refuses("an answer to an earlier question", nonce -> signed(responseTo(earlier), news, secret));
+        refuses("a guessed secret", nonce -> signed(responseTo(nonce), news, new Credential("servers", "guess")));
+        refuses("another credential", nonce -> signed(responseTo(nonce), news, new Credential("others", "hush")));
         refuses("a question", nonce -> signed(new GetDecisions(nonce).toExt(), news, secret));
-        refuses("another body", nonce -> withBody(signed(answerTo(nonce), news, secret), news("n2")));
-        assertThat(fellows.unsigned()).isEqualTo(6);
+        refuses("another body", nonce -> withBody(signed(responseTo(nonce), news, secret), news("n2")));
+        assertThat(peers.unsigned()).isEqualTo(6);
 
-        exchange(nonce -> signed(answerTo(nonce), news, secret));
+        exchange(nonce -> signed(responseTo(nonce), news, secret));
         assertThat(store.inForce()).containsExactly(STOP);
         assertThat(entry().state()).isEqualTo("answering");
     }
 
     @Test
-    void withACredentialAnswersAreSigned() {
+    void withACredentialResponsesAreSigned() {
         Credential secret = new Credential("servers", "hush");
         credential = () -> secret;
-        Reply reply = fellows().answer(new GetDecisions("n-1"));
+        Reply reply = newPeers().answer(new GetDecisions("n-1"));
         assertThat(Signatures.areSigned(reply.ext(), reply.body(), secret)).isTrue();
         assertThat(reply.ext().get("nonce")).isEqualTo("n-1");
         credential = null;
-        assertThat(fellows().answer(new GetDecisions(null)).ext().get("Signature"))
+        assertThat(newPeers().answer(new GetDecisions(null)).ext().get("Signature"))
                 .isNull();
     }
 
@@ -140,15 +139,15 @@ class FellowsTest implements RouteEffects {
         assertThat(entry().state()).as(what).isEqualTo("unsigned");
     }
 
-    /** The fellow is asked, and answers what is made of the question's nonce. */
+    /** Polls the peer, which responds with a command built from the request's nonce. */
     private void exchange(Function<String, Command> reply) {
-        answer = new CompletableFuture<>();
-        fellows.poll();
-        Request question = questions.get(questions.size() - 1);
-        answer.complete(reply.apply(String.valueOf(question.toExt().get("nonce"))));
+        response = new CompletableFuture<>();
+        peers.poll();
+        Request poll = requests.get(requests.size() - 1);
+        response.complete(reply.apply(String.valueOf(poll.toExt().get("nonce"))));
     }
 
-    private static ExtFields answerTo(String nonce) {
+    private static ExtFields responseTo(String nonce) {
         return GetDecisions.Answer.to(new GetDecisions(nonce)).toExt();
     }
 
@@ -162,65 +161,65 @@ class FellowsTest implements RouteEffects {
     }
 
     @Test
-    void aFellowIsAskedAgainOnlyWhenItsLastAnswerIsThere() {
-        fellows.poll();
-        fellows.poll();
-        assertThat(asked).hasSize(1);
+    void peerIsNotPolledWhileARequestIsPending() {
+        peers.poll();
+        peers.poll();
+        assertThat(polled).hasSize(1);
 
-        answer.complete(command(0, news("n2")));
-        fellows.poll();
-        assertThat(asked).hasSize(2);
+        response.complete(command(0, news("n2")));
+        peers.poll();
+        assertThat(polled).hasSize(2);
     }
 
     @Test
-    void anAbsentFellowIsAskedAgainAndItsLastNewsAge() {
-        answers(news("n2", STOP));
-        fellows.poll();
+    void unreachablePeerIsPolledAgainAndItsLastResponseAges() {
+        respondWith(news("n2", STOP));
+        peers.poll();
         clock.advance(Duration.ofSeconds(7));
         for (Throwable reason : List.of(new IOException("refused"), new TimeoutException("no answer"))) {
-            answer = CompletableFuture.failedFuture(reason);
-            fellows.poll();
+            response = CompletableFuture.failedFuture(reason);
+            peers.poll();
 
             assertThat(entry()).isEqualTo(new FellowReport.Entry("n2:9876", "absent", 7_000L, List.of(), List.of()));
         }
         assertThat(store.inForce()).as("what was learned holds").containsExactly(STOP);
 
-        answers(news("n2"));
-        fellows.poll();
+        respondWith(news("n2"));
+        peers.poll();
         assertThat(entry().state()).isEqualTo("answering");
     }
 
     @Test
-    void aStockNameServerIsLeftInPeaceForAWhile() {
-        answer = CompletableFuture.completedFuture(command(3, new byte[0]));
-        fellows.poll();
-        fellows.poll();
+    void apacheNameServerIsPolledWithBackoff() {
+        response = CompletableFuture.completedFuture(command(3, new byte[0]));
+        peers.poll();
+        peers.poll();
         clock.advance(Duration.ofMinutes(5).minusNanos(1));
-        fellows.poll();
-        assertThat(asked).hasSize(1);
+        peers.poll();
+        assertThat(polled).hasSize(1);
         assertThat(entry().state()).isEqualTo("unsupported");
 
         clock.advance(Duration.ofNanos(1));
-        answers(news("n2", STOP));
-        fellows.poll();
+        respondWith(news("n2", STOP));
+        peers.poll();
         assertThat(store.inForce()).containsExactly(STOP);
     }
 
     @Test
-    void oneselfIsLeftInPeace() {
-        answers(news("n1", STOP));
-        fellows.poll();
-        fellows.poll();
+    void ownAddressIsPolledWithBackoff() {
+        respondWith(news("n1", STOP));
+        peers.poll();
+        peers.poll();
 
-        assertThat(asked).hasSize(1);
+        assertThat(polled).hasSize(1);
         assertThat(entry().state()).isEqualTo("itself");
         assertThat(store.size()).isZero();
     }
 
     @Test
-    void aRefusalIsNoNews() {
-        answer = CompletableFuture.completedFuture(command(16, news("n2", STOP)));
-        fellows.poll();
+    void bodyOfAnErrorResponseIsIgnored() {
+        response = CompletableFuture.completedFuture(command(16, news("n2", STOP)));
+        peers.poll();
 
         assertThat(entry().state()).isEqualTo("refusing");
         assertThat(store.size()).isZero();
@@ -245,90 +244,90 @@ class FellowsTest implements RouteEffects {
                 good + good,
                 good.substring(0, good.length() - 1));
         for (String body : bad) {
-            answers(body.getBytes(StandardCharsets.UTF_8));
-            fellows.poll();
+            respondWith(body.getBytes(StandardCharsets.UTF_8));
+            peers.poll();
 
             assertThat(entry().state()).as(body).isEqualTo("malformed");
             assertThat(store.size()).isZero();
         }
-        assertThat(fellows.malformed()).isEqualTo(bad.size());
+        assertThat(peers.malformed()).isEqualTo(bad.size());
     }
 
     @Test
-    void moreThanTheStoreHoldsIsRefusedAndWhatIsHereStays() throws IOException {
+    void oversizedMergeIsRejectedAndKeepsLocalDecisions() throws IOException {
         store.merge(List.of(STOP));
         Decision[] many = IntStream.range(0, FenceStore.MAX_DECISIONS)
                 .mapToObj(i -> new Decision(FenceKey.topic("t" + i), STOP.stamp(), true, 5, STOP.by(), "", null))
                 .toArray(Decision[]::new);
-        answers(news("n2", many));
-        fellows.poll();
+        respondWith(news("n2", many));
+        peers.poll();
 
         assertThat(entry().state()).isEqualTo("not_stored");
         assertThat(store.inForce()).containsExactly(STOP);
     }
 
     @Test
-    void whatCannotBeStoredIsTriedAgain() throws IOException {
-        Files.writeString(folder.resolve("n1"), "in the way");
-        answers(news("n2", STOP));
-        fellows.poll();
+    void failedMergeIsRetried() throws IOException {
+        Files.writeString(directory.resolve("n1"), "in the way");
+        respondWith(news("n2", STOP));
+        peers.poll();
         assertThat(entry().state()).isEqualTo("not_stored");
         assertThat(store.size()).isZero();
 
-        Files.delete(folder.resolve("n1"));
-        fellows.poll();
+        Files.delete(directory.resolve("n1"));
+        peers.poll();
         assertThat(store.inForce()).containsExactly(STOP);
     }
 
     @Test
-    void divergenceIsReportedFromTheSecondLookOnAndEndsWithTheFirstThatAgrees() {
-        answers(seen(A));
-        fellows.poll();
+    void divergenceIsReportedFromTheSecondPollUntilPeersAgree() {
+        respondWith(seen(A));
+        peers.poll();
         assertThat(entry().missingHere()).isEmpty();
 
-        answers(seen(A, B));
-        fellows.poll();
+        respondWith(seen(A, B));
+        peers.poll();
         assertThat(entry().missingHere()).containsExactly(A);
-        fellows.poll();
+        peers.poll();
         assertThat(entry().missingHere()).containsExactly(A, B);
         List<String> numbers = new ArrayList<>();
-        fellows.forEach((address, answering, ahead, here, there) ->
+        peers.forEach((address, answering, ahead, here, there) ->
                 numbers.add(address + " " + answering + " " + here + " " + there));
         assertThat(numbers).containsExactly("n2:9876 true 2 0");
 
-        answers(seen());
-        fellows.poll();
+        respondWith(seen());
+        peers.poll();
         assertThat(entry().missingHere()).isEmpty();
     }
 
     @Test
-    void ofAnAbsentFellowAndOfOneWithTooManyBrokersNothingIsReported() {
-        answers(seen(A));
-        fellows.poll();
-        fellows.poll();
+    void noDivergenceForAnUnreachablePeerOrOneWithTooManyBrokers() {
+        respondWith(seen(A));
+        peers.poll();
+        peers.poll();
         assertThat(entry().missingHere()).containsExactly(A);
 
-        answer = CompletableFuture.failedFuture(new IOException("refused"));
-        fellows.poll();
+        response = CompletableFuture.failedFuture(new IOException("refused"));
+        peers.poll();
         assertThat(entry().missingHere()).isEmpty();
 
-        answers(seen(A));
-        fellows.poll();
+        respondWith(seen(A));
+        peers.poll();
         assertThat(entry().missingHere()).as("it counts anew").isEmpty();
-        answers(new FellowNews("n2", 5, List.of(), null).encode());
-        fellows.poll();
-        fellows.poll();
+        respondWith(new FellowNews("n2", 5, List.of(), null).encode());
+        peers.poll();
+        peers.poll();
         assertThat(entry().missingHere()).isEmpty();
     }
 
     @Test
-    void aClockThatDiffersIsShownAndLosesNothing() {
+    void clockSkewIsReportedAndLosesNoDecision() {
         long ahead = Duration.ofDays(400).toMillis();
-        answers(new FellowNews("n2", clock.wallMillis() + ahead, List.of(STOP), List.of()).encode());
-        fellows.poll();
+        respondWith(new FellowNews("n2", clock.wallMillis() + ahead, List.of(STOP), List.of()).encode());
+        peers.poll();
 
         assertThat(store.inForce()).containsExactly(STOP);
-        fellows.forEach((address, answering, difference, here, there) ->
+        peers.forEach((address, answering, difference, here, there) ->
                 assertThat(difference).isEqualTo(Duration.ofDays(400)));
     }
 
@@ -343,11 +342,11 @@ class FellowsTest implements RouteEffects {
     }
 
     private FellowReport.Entry entry() {
-        return fellows.report().fellows().get(0);
+        return peers.report().fellows().get(0);
     }
 
-    private void answers(byte[] body) {
-        answer = CompletableFuture.completedFuture(command(0, body));
+    private void respondWith(byte[] body) {
+        response = CompletableFuture.completedFuture(command(0, body));
     }
 
     private static byte[] news(String node, Decision... decisions) {
@@ -362,7 +361,7 @@ class FellowsTest implements RouteEffects {
         return new Command(code, Language.JAVA, Command.VERSION, 7, 1, null, ExtFields.EMPTY, ByteBuffer.wrap(body));
     }
 
-    private Fellows fellows() {
+    private Fellows newPeers() {
         Routes routes = new Routes(
                 clock,
                 Runnable::run,
@@ -374,9 +373,9 @@ class FellowsTest implements RouteEffects {
         return new Fellows(
                 List.of("n2:9876"),
                 (address, request) -> {
-                    asked.add(address);
-                    questions.add(request);
-                    return answer;
+                    polled.add(address);
+                    requests.add(request);
+                    return response;
                 },
                 credential,
                 store,

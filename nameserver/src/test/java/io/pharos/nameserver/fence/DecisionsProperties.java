@@ -57,14 +57,14 @@ class DecisionsProperties {
     }
 
     @Property(tries = 300)
-    void whatIsWrittenIsReadBack(@ForAll("some") List<Decision> all) {
+    void encodingRoundTrips(@ForAll("some") List<Decision> all) {
         DecisionList list = new DecisionList(7, Decisions.of(all).all());
         assertThat(DecisionList.decode(ByteBuffer.wrap(list.encode()))).isEqualTo(list);
     }
 
     /**
-     * Name servers whose clocks are wrong by up to a century, jump, and exchange in any order and some not for long: after
-     * an exchange each decision beats those its maker knew, and all end with the same.
+     * Clocks are wrong by up to a century and jump, and name servers exchange in any order, some rarely. Each decision
+     * must supersede those that its author knew, and all name servers must converge.
      */
     @Property(tries = 300)
     void decisionsAfterAnExchangeBeatThoseBeforeItWhateverTheClocksSay(@ForAll long seed) {

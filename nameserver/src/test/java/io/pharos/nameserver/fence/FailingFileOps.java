@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** The machine's file system until a chosen operation; from then on every one fails, the first in the middle. */
+/** The real file system until a chosen operation. That operation fails halfway, and all later ones fail too. */
 final class FailingFileOps implements FileOps {
     private final FileOps real = FileOps.system();
     private int left = Integer.MAX_VALUE;
 
-    /** So many operations succeed yet. */
+    /** Lets this many more operations succeed. */
     void failAfter(int operations) {
         left = operations;
     }
@@ -44,14 +44,14 @@ final class FailingFileOps implements FileOps {
     }
 
     @Override
-    public void syncFolder(Path folder) throws IOException {
+    public void syncFolder(Path directory) throws IOException {
         step();
-        real.syncFolder(folder);
+        real.syncFolder(directory);
     }
 
     @Override
-    public List<Path> list(Path folder) throws IOException {
-        return real.list(folder);
+    public List<Path> list(Path directory) throws IOException {
+        return real.list(directory);
     }
 
     @Override
@@ -61,9 +61,9 @@ final class FailingFileOps implements FileOps {
     }
 
     @Override
-    public void createFolders(Path folder) throws IOException {
+    public void createFolders(Path directory) throws IOException {
         step();
-        real.createFolders(folder);
+        real.createFolders(directory);
     }
 
     private void step() throws IOException {

@@ -29,12 +29,12 @@ class FenceStoreTest {
     private static final Decision.By BY = new Decision.By("10.0.0.1:1", null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ManualClock clock = new ManualClock();
 
     @Test
-    void decisionsSurviveARestartWithAllThatWasSaid() throws IOException {
+    void decisionsSurviveARestartWithAllFields() throws IOException {
         FenceStore store = open();
         Decision stopped = store.stop(A, new Decision.By("[::1]:9", "ops"), "drain \"a\"", clock.wallMillis() + 60_000);
         store.stop(TOPIC, BY, "", null);
@@ -49,36 +49,36 @@ class FenceStoreTest {
     }
 
     @Test
-    void changesAndOnlyChangesAreHeardWhenTheyAreVisible() throws IOException {
+    void listenerReceivesOnlyEffectiveChanges() throws IOException {
         FenceStore store = open();
-        List<Fences> heard = new ArrayList<>();
-        store.onChange(heard::add);
-        assertThat(heard).isEmpty();
+        List<Fences> received = new ArrayList<>();
+        store.onChange(received::add);
+        assertThat(received).isEmpty();
 
         store.stop(A, BY, "", null);
         store.stop(A, BY, "another reason", null);
         store.allow(List.of(A), BY, "");
         store.allow(List.of(A), BY, "");
 
-        assertThat(heard).containsExactly(Fences.of(List.of(A)), Fences.NONE);
+        assertThat(received).containsExactly(Fences.of(List.of(A)), Fences.NONE);
     }
 
     @Test
-    void whoListensIsToldWhatHoldsAlready() throws IOException {
+    void newListenerReceivesTheActiveFences() throws IOException {
         open().stop(A, BY, "", null);
-        List<Fences> heard = new ArrayList<>();
+        List<Fences> received = new ArrayList<>();
 
-        open().onChange(heard::add);
+        open().onChange(received::add);
 
-        assertThat(heard).containsExactly(Fences.of(List.of(A)));
+        assertThat(received).containsExactly(Fences.of(List.of(A)));
     }
 
     @Test
     void aFenceEndsAtItsExpiryAfterARestartToo() throws IOException {
         open().stop(A, BY, "", clock.wallMillis() + 10_000);
         FenceStore store = open();
-        List<Fences> heard = new ArrayList<>();
-        store.onChange(heard::add);
+        List<Fences> received = new ArrayList<>();
+        store.onChange(received::add);
 
         clock.advance(Duration.ofMillis(9_999));
         store.tick();
@@ -87,11 +87,11 @@ class FenceStoreTest {
         store.tick();
 
         assertThat(store.holds(A)).isFalse();
-        assertThat(heard).containsExactly(Fences.of(List.of(A)), Fences.NONE);
+        assertThat(received).containsExactly(Fences.of(List.of(A)), Fences.NONE);
     }
 
     @Test
-    void whatIsOverIsForgottenAfterAMonthAndStaysSo() throws IOException {
+    void endedDecisionsAreDroppedForGoodAfterAMonth() throws IOException {
         FenceStore store = open();
         store.stop(A, BY, "", null);
         store.allow(List.of(A), BY, "");
@@ -104,7 +104,7 @@ class FenceStoreTest {
 
         assertThat(store.all()).extracting(Decision::key).containsExactly(FenceKey.topic("kept"));
         assertThat(store.merge(old))
-                .as("a fellow that forgets later is no news")
+                .as("a peer that drops them later adds nothing")
                 .isEmpty();
         assertThat(store.size()).isEqualTo(1);
         assertThat(open().size()).isEqualTo(1);
@@ -112,7 +112,7 @@ class FenceStoreTest {
 
     @Test
     void anOldLiftEndsTheFenceThatItIsAboutAndIsForgottenAtOnce() throws IOException {
-        FenceStore absent = open(folder.resolve("absent"), "n2");
+        FenceStore absent = open(directory.resolve("absent"), "n2");
         FenceStore store = open();
         store.stop(A, BY, "", null);
         absent.merge(store.all());
@@ -131,8 +131,8 @@ class FenceStoreTest {
         in1970.jumpWallTo(5_000);
         ManualClock in2200 = new ManualClock();
         in2200.jumpWallTo(7_258_118_400_000L);
-        FenceStore past = FenceStore.open(folder.resolve("past"), FileOps.system(), in1970, "past");
-        FenceStore future = FenceStore.open(folder.resolve("future"), FileOps.system(), in2200, "future");
+        FenceStore past = FenceStore.open(directory.resolve("past"), FileOps.system(), in1970, "past");
+        FenceStore future = FenceStore.open(directory.resolve("future"), FileOps.system(), in2200, "future");
 
         future.stop(A, BY, "by the future", null);
         past.merge(future.all());
@@ -147,7 +147,7 @@ class FenceStoreTest {
         assertThat(future.holds(TOPIC)).isTrue();
 
         in2200.jumpWallTo(1_800_000_000_000L);
-        FenceStore repaired = FenceStore.open(folder.resolve("future"), FileOps.system(), in2200, "again");
+        FenceStore repaired = FenceStore.open(directory.resolve("future"), FileOps.system(), in2200, "again");
         repaired.allow(List.of(TOPIC), BY, "with the clock set right");
         past.merge(repaired.all());
         assertThat(past.holds(TOPIC)).isFalse();
@@ -167,7 +167,7 @@ class FenceStoreTest {
     }
 
     @Test
-    void aForgedStampAtTheEndOfTimeIsFeltAtItsOwnKeyAlone() throws IOException {
+    void forgedMaximumStampAffectsOnlyItsOwnKey() throws IOException {
         FenceStore store = open();
         Stamp end = new Stamp(Stamp.MAX_MILLIS, Stamp.MAX_COUNTER, "forger");
         store.merge(List.of(new Decision(A, end, true, 0, BY, "", null)));
@@ -202,11 +202,11 @@ class FenceStoreTest {
     }
 
     @Test
-    void theNewestGoodGenerationIsUsedAndDamageIsTold() throws IOException {
+    void newestValidGenerationIsUsedAndCorruptionIsReported() throws IOException {
         FenceStore store = open();
         store.stop(A, BY, "", null);
         store.stop(TOPIC, BY, "", null);
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             Path newest = files.filter(file -> file.toString().endsWith("gen-2"))
                     .findFirst()
                     .orElseThrow();
@@ -223,8 +223,8 @@ class FenceStoreTest {
     }
 
     @Test
-    void aFileOfAnotherVersionEndsTheStartAndIsNotReplaced() throws IOException {
-        GenerationalFile.sealed(folder.resolve("fences.json"), 2, FileOps.system())
+    void fileOfAnotherVersionFailsStartup() throws IOException {
+        GenerationalFile.sealed(directory.resolve("fences.json"), 2, FileOps.system())
                 .write("{\"decisions\":[{\"stamp\":\"tomorrow\"}]}".getBytes(StandardCharsets.UTF_8));
 
         assertThatThrownBy(this::open)
@@ -237,10 +237,10 @@ class FenceStoreTest {
     @Test
     void aChangeThatCannotBeWrittenLeavesEverythingAsItWas() throws IOException {
         FailingFileOps ops = new FailingFileOps();
-        FenceStore store = FenceStore.open(folder, ops, clock, "n1");
+        FenceStore store = FenceStore.open(directory, ops, clock, "n1");
         store.stop(A, BY, "", null);
-        List<Fences> heard = new ArrayList<>();
-        store.onChange(heard::add);
+        List<Fences> received = new ArrayList<>();
+        store.onChange(received::add);
         List<Decision> before = store.all();
 
         ops.failAfter(0);
@@ -251,15 +251,15 @@ class FenceStoreTest {
         assertThatThrownBy(() -> store.merge(decisions(2))).isInstanceOf(IOException.class);
 
         assertThat(store.all()).isEqualTo(before);
-        assertThat(heard).hasSize(1);
+        assertThat(received).hasSize(1);
         assertThat(open().all()).isEqualTo(before);
     }
 
     /** The process dies at each step of a write in turn. */
     @Test
-    void whatWasAcknowledgedIsThereWhereverTheProcessDies() throws IOException {
+    void acknowledgedDecisionsSurviveACrashAtAnyStep() throws IOException {
         for (int step = 0; step < 60; step++) {
-            Path data = folder.resolve("run" + step);
+            Path data = directory.resolve("run" + step);
             FailingFileOps ops = new FailingFileOps();
             FenceStore store = FenceStore.open(data, ops, clock, "n1");
             ops.failAfter(step);
@@ -293,7 +293,7 @@ class FenceStoreTest {
     }
 
     private FenceStore open() throws IOException {
-        return open(folder, "n1");
+        return open(directory, "n1");
     }
 
     private FenceStore open(Path data, String node) throws IOException {

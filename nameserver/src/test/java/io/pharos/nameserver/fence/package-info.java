@@ -1,4 +1,4 @@
-/** Tests of decisions and their store on real folders. */
+/** Tests of decisions and their store on real directories. */
 @NullMarked
 package io.pharos.nameserver.fence;
 

@@ -36,13 +36,13 @@ class BrokerHandlersTest {
     private static final String UNKNOWN = "broker[nobody] is not registered; see 'clusterList' for the names";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
         server.register(master("a", "orders", "bills"));
     }
 
@@ -51,7 +51,7 @@ class BrokerHandlersTest {
     void aHeartbeatKeepsABrokerAlive() {
         for (int i = 0; i < 4; i++) {
             server.scheduler.advance(Duration.ofSeconds(100));
-            assertPlainSuccess(server.ask(new BrokerHeartbeat("c1", "a:10911", "a")));
+            assertPlainSuccess(server.call(new BrokerHeartbeat("c1", "a:10911", "a")));
         }
         assertThat(server.routes.brokerCount()).isEqualTo(1);
         server.scheduler.advance(Duration.ofSeconds(121));
@@ -62,7 +62,7 @@ class BrokerHandlersTest {
     @Test
     @Tag("904")
     void aHeartbeatOfAnUnknownBrokerSucceedsAndRegistersNothing() {
-        assertPlainSuccess(server.ask(new BrokerHeartbeat("c1", "nobody:1", "nobody")));
+        assertPlainSuccess(server.call(new BrokerHeartbeat("c1", "nobody:1", "nobody")));
 
         assertThat(server.routes.brokerCount()).isEqualTo(1);
     }
@@ -76,11 +76,11 @@ class BrokerHandlersTest {
     @Test
     @Tag("322")
     void theRegisteredVersionIsUnchangedAndComesBack() {
-        Reply answer = server.ask(dataVersion("a", "a:10911", DataVersionCodec.encode(Brokers.VERSION)));
+        Reply response = server.call(dataVersion("a", "a:10911", DataVersionCodec.encode(Brokers.VERSION)));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext()).isEqualTo(ExtFields.of("changed", "false"));
-        assertThat(DataVersionCodec.decode(answer.body())).isEqualTo(Brokers.VERSION);
+        assertThat(response.code()).isZero();
+        assertThat(response.ext()).isEqualTo(ExtFields.of("changed", "false"));
+        assertThat(DataVersionCodec.decode(response.body())).isEqualTo(Brokers.VERSION);
     }
 
     @Test
@@ -88,28 +88,28 @@ class BrokerHandlersTest {
     void anotherVersionOrNoneIsChanged() {
         byte[] later = DataVersionCodec.encode(new DataVersion(0, 1, 6));
         for (byte[] body : List.of(later, new byte[0])) {
-            Reply answer = server.ask(dataVersion("a", "a:10911", body));
+            Reply response = server.call(dataVersion("a", "a:10911", body));
 
-            assertThat(answer.ext()).isEqualTo(ExtFields.of("changed", "true"));
-            assertThat(DataVersionCodec.decode(answer.body())).isEqualTo(Brokers.VERSION);
+            assertThat(response.ext()).isEqualTo(ExtFields.of("changed", "true"));
+            assertThat(DataVersionCodec.decode(response.body())).isEqualTo(Brokers.VERSION);
         }
     }
 
     @Test
     @Tag("322")
     void anUnknownBrokerMustRegister() {
-        Reply answer = server.ask(dataVersion("nobody", "nobody:1", DataVersionCodec.encode(Brokers.VERSION)));
+        Reply response = server.call(dataVersion("nobody", "nobody:1", DataVersionCodec.encode(Brokers.VERSION)));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext()).isEqualTo(ExtFields.of("changed", "true"));
-        assertThat(answer.body().hasRemaining()).isFalse();
+        assertThat(response.code()).isZero();
+        assertThat(response.ext()).isEqualTo(ExtFields.of("changed", "true"));
+        assertThat(response.body().hasRemaining()).isFalse();
     }
 
     @Test
     @Tag("322")
-    void askingForTheVersionIsASignOfLife() {
+    void dataVersionQueryCountsAsAHeartbeat() {
         server.scheduler.advance(Duration.ofSeconds(100));
-        server.ask(dataVersion("a", "a:10911", new byte[0]));
+        server.call(dataVersion("a", "a:10911", new byte[0]));
         server.scheduler.advance(Duration.ofSeconds(100));
 
         assertThat(server.routes.brokerCount()).isEqualTo(1);
@@ -120,7 +120,7 @@ class BrokerHandlersTest {
     void aVersionThatIsNoJsonIsRefusedByName() {
         for (String garbage : new String[] {"{\"counter\":", "[]", "\0\0", "{\"counter\":\"many\"}"}) {
             assertRefused(
-                    server.ask(dataVersion("a", "a:10911", garbage.getBytes(StandardCharsets.UTF_8))),
+                    server.call(dataVersion("a", "a:10911", garbage.getBytes(StandardCharsets.UTF_8))),
                     1,
                     "data version refused: ");
         }
@@ -131,19 +131,19 @@ class BrokerHandlersTest {
     void aVersionNeedsTheIdentityButNotTheId() {
         Request request = dataVersion("a", "a:10911", new byte[0]);
         server.assertMandatory(request, "brokerName", "brokerAddr", "clusterName");
-        assertThat(server.ask(322, HandlerFixture.without(request.toExt(), "brokerId"))
+        assertThat(server.call(322, HandlerFixture.without(request.toExt(), "brokerId"))
                         .code())
                 .isZero();
         assertRefused(
-                server.ask(322, HandlerFixture.with(request.toExt(), "brokerId", "first")),
+                server.call(322, HandlerFixture.with(request.toExt(), "brokerId", "first")),
                 1,
                 "QUERY_DATA_VERSION: header field brokerId is [first]; it must be a whole number");
     }
 
     @Test
     @Tag("104")
-    void aFarewellIsAppliedBeforeItIsAnswered() {
-        assertPlainSuccess(server.ask(new UnregisterBroker("a", "a:10911", "c1", 0)));
+    void unregistrationIsAppliedBeforeTheResponse() {
+        assertPlainSuccess(server.call(new UnregisterBroker("a", "a:10911", "c1", 0)));
 
         assertThat(server.routes.topics()).isEmpty();
         assertThat(server.routes.brokerCount()).isZero();
@@ -151,30 +151,30 @@ class BrokerHandlersTest {
 
     @Test
     @Tag("104")
-    void aFarewellOverAnOlderConnectionIsAnsweredAndLeavesTheFreshRegistration() {
+    void unregistrationOverAnOlderConnectionIsIgnored() {
         FakeConnection newer = new FakeConnection(2);
-        server.ask(newer, Command.VERSION, master("a", "orders"));
+        server.call(newer, Command.VERSION, master("a", "orders"));
 
-        assertPlainSuccess(server.ask(new UnregisterBroker("a", "a:10911", "c1", 0)));
+        assertPlainSuccess(server.call(new UnregisterBroker("a", "a:10911", "c1", 0)));
         assertThat(server.routes.brokerCount()).isEqualTo(1);
     }
 
     @Test
     @Tag("104")
-    void theFarewellOfAnUnknownBrokerSucceeds() {
-        assertPlainSuccess(server.ask(new UnregisterBroker("nobody", "nobody:1", "c1", 0)));
-        assertPlainSuccess(server.ask(new UnregisterBroker("a", "a:10911", "c2", 0)));
+    void unregisteringAnUnknownBrokerSucceeds() {
+        assertPlainSuccess(server.call(new UnregisterBroker("nobody", "nobody:1", "c1", 0)));
+        assertPlainSuccess(server.call(new UnregisterBroker("a", "a:10911", "c2", 0)));
 
         assertThat(server.routes.brokerCount()).isEqualTo(1);
     }
 
     @Test
     @Tag("104")
-    void aFarewellNeedsTheIdentityAndAPossibleId() {
+    void unregistrationNeedsTheIdentityAndAValidId() {
         UnregisterBroker request = new UnregisterBroker("a", "a:10911", "c1", 0);
         server.assertMandatory(request, "brokerName", "brokerAddr", "clusterName");
         assertRefused(
-                server.ask(104, HandlerFixture.with(request.toExt(), "brokerId", "1e3")),
+                server.call(104, HandlerFixture.with(request.toExt(), "brokerId", "1e3")),
                 1,
                 "UNREGISTER_BROKER: header field brokerId is [1e3]; it must be a whole number");
         assertThat(server.routes.brokerCount()).isEqualTo(1);
@@ -182,8 +182,8 @@ class BrokerHandlersTest {
 
     @Test
     @Tag("216")
-    void aDeletedTopicIsGoneWhenItIsAnswered() {
-        assertPlainSuccess(server.ask(new DeleteTopic("orders", null)));
+    void topicIsDeletedBeforeTheResponse() {
+        assertPlainSuccess(server.call(new DeleteTopic("orders", null)));
 
         assertThat(server.routes.topics()).containsExactly("bills");
     }
@@ -191,11 +191,11 @@ class BrokerHandlersTest {
     @Test
     @Tag("216")
     void aTopicIsDeletedFromTheNamedClusterAlone() {
-        assertPlainSuccess(server.ask(new DeleteTopic("orders", "c2")));
-        assertPlainSuccess(server.ask(new DeleteTopic("unknown", null)));
+        assertPlainSuccess(server.call(new DeleteTopic("orders", "c2")));
+        assertPlainSuccess(server.call(new DeleteTopic("unknown", null)));
         assertThat(server.routes.topics()).containsExactly("bills", "orders");
 
-        assertPlainSuccess(server.ask(new DeleteTopic("orders", "c1")));
+        assertPlainSuccess(server.call(new DeleteTopic("orders", "c1")));
         assertThat(server.routes.topics()).containsExactly("bills");
     }
 
@@ -207,26 +207,27 @@ class BrokerHandlersTest {
 
     @Test
     @Tag("217")
-    void anAnnouncedTopicIsInTheRoutesWhenItIsAnswered() {
-        assertPlainSuccess(server.ask(announce("fresh", new QueueData("a", 2, 3, 6, 0))));
+    void topicIsRegisteredBeforeTheResponse() {
+        assertPlainSuccess(server.call(registerTopic("fresh", new QueueData("a", 2, 3, 6, 0))));
 
         assertThat(route("fresh").queues()).containsExactly(new QueueData("a", 2, 3, 6, 0));
     }
 
     @Test
     @Tag("217")
-    void anAnnouncementWithoutABodyOrQueuesSucceedsAndEntersNothing() {
-        assertPlainSuccess(server.ask(new RegisterTopic("fresh", Command.NO_BODY)));
-        assertPlainSuccess(server.ask(announce("fresh")));
+    void topicRegistrationWithoutQueuesSucceedsAndAddsNothing() {
+        assertPlainSuccess(server.call(new RegisterTopic("fresh", Command.NO_BODY)));
+        assertPlainSuccess(server.call(registerTopic("fresh")));
 
         assertThat(server.routes.topics()).doesNotContain("fresh");
     }
 
     @Test
     @Tag("217")
-    void oneUnknownBrokerRefusesTheWholeAnnouncementByName() {
+    void unknownBrokerFailsTheWholeTopicRegistration() {
         assertRefused(
-                server.ask(announce("fresh", new QueueData("a", 4, 4, 6, 0), new QueueData("nobody", 4, 4, 6, 0))),
+                server.call(
+                        registerTopic("fresh", new QueueData("a", 4, 4, 6, 0), new QueueData("nobody", 4, 4, 6, 0))),
                 1,
                 "registering topic[fresh] refused: " + UNKNOWN);
         assertThat(server.routes.topics()).doesNotContain("fresh");
@@ -237,11 +238,11 @@ class BrokerHandlersTest {
     void anImpossibleTopicNameIsRefused() {
         for (String topic : new String[] {"a/b", "a\nb", "t".repeat(256)}) {
             assertRefused(
-                    server.ask(announce(topic, new QueueData("a", 4, 4, 6, 0))),
+                    server.call(registerTopic(topic, new QueueData("a", 4, 4, 6, 0))),
                     1,
                     "REGISTER_TOPIC_IN_NAMESRV refused: topic [");
         }
-        server.assertMandatory(announce("fresh"), "topic");
+        server.assertMandatory(registerTopic("fresh"), "topic");
     }
 
     @Test
@@ -254,7 +255,7 @@ class BrokerHandlersTest {
         };
         for (QueueData queue : impossible) {
             assertRefused(
-                    server.ask(announce("fresh", new QueueData("a", 4, 4, 6, 0), queue)),
+                    server.call(registerTopic("fresh", new QueueData("a", 4, 4, 6, 0), queue)),
                     1,
                     "REGISTER_TOPIC_IN_NAMESRV refused: topic[fresh] has " + queue.readQueues() + " read and "
                             + queue.writeQueues() + " write queues; each must be from 0 to 1048576");
@@ -267,7 +268,7 @@ class BrokerHandlersTest {
     void aRouteThatIsNoJsonIsRefusedByName() {
         for (String garbage : new String[] {"{\"queueDatas\":[", "7", "{\"queueDatas\":[{\"perm\":6}]}"}) {
             assertRefused(
-                    server.ask(new RegisterTopic("fresh", ByteBuffer.wrap(garbage.getBytes(StandardCharsets.UTF_8)))),
+                    server.call(new RegisterTopic("fresh", ByteBuffer.wrap(garbage.getBytes(StandardCharsets.UTF_8)))),
                     1,
                     "topic route refused: ");
         }
@@ -275,14 +276,14 @@ class BrokerHandlersTest {
 
     private TopicRoute route(String topic) {
         return RouteCodec.decode(
-                server.ask(new GetRouteInfo(topic, true, false, null)).body());
+                server.call(new GetRouteInfo(topic, true, false, null)).body());
     }
 
     private static QueryDataVersion dataVersion(String name, String address, byte[] body) {
         return new QueryDataVersion(name, address, "c1", 0, ByteBuffer.wrap(body));
     }
 
-    private static RegisterTopic announce(String topic, QueueData... queues) {
+    private static RegisterTopic registerTopic(String topic, QueueData... queues) {
         TopicRoute route = new TopicRoute(List.of(), List.of(queues), Map.of(), null, null);
         return new RegisterTopic(topic, ByteBuffer.wrap(RouteCodec.encode(route, JsonDialect.STANDARD)));
     }

@@ -19,38 +19,38 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConfigHandlersTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder, "waitSecondsForService", "50");
+        server = new HandlerFixture(directory, "waitSecondsForService", "50");
     }
 
     @Test
     @Tag("319")
-    void theConfigurationIsAnsweredAsSortedLines() {
-        Reply answer = server.ask(new GetNamesrvConfig());
+    void configurationIsReturnedAsSortedLines() {
+        Reply response = server.call(new GetNamesrvConfig());
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext().isEmpty()).isTrue();
-        assertThat(HandlerFixture.text(answer))
+        assertThat(response.code()).isZero();
+        assertThat(response.ext().isEmpty()).isTrue();
+        assertThat(HandlerFixture.text(response))
                 .contains("listenPort=9876\n", "waitSecondsForService=50\n", "orderMessageEnable=false\n")
                 .endsWith("\n");
-        assertThat(HandlerFixture.text(answer).lines()).isSorted();
+        assertThat(HandlerFixture.text(response).lines()).isSorted();
     }
 
     @Test
     @Tag("318")
-    void anUpdateIsToldToTheServerAndShownAtOnce() {
+    void updateIsAppliedAndVisibleImmediately() {
         assertPlainSuccess(update("orderMessageEnable=true\nwaitSecondsForService=7\n"));
 
         assertThat(server.changes)
                 .singleElement()
                 .extracting(LiveSettings::orderMessageEnable, LiveSettings::waitSecondsForService)
                 .containsExactly(true, 7L);
-        assertThat(HandlerFixture.text(server.ask(new GetNamesrvConfig())))
+        assertThat(HandlerFixture.text(server.call(new GetNamesrvConfig())))
                 .contains("orderMessageEnable=true\n", "waitSecondsForService=7\n");
     }
 
@@ -104,14 +104,14 @@ class ConfigHandlersTest {
 
     @Test
     @Tag("318")
-    void aPlaceIsBlackListedInTheOriginalsWordsAndNamed() {
+    void pathKeysAreRejectedWithTheApacheBlackListRemark() {
         refused("kvConfigPath=/x", 16, "Can not update config in black list. Keys: kvConfigPath");
         refused("orderMessageEnable=true\ndataDir=/x", 16, "Can not update config in black list. Keys: dataDir");
     }
 
     @Test
     @Tag("318")
-    void malformedTextIsRefusedInTheOriginalsWords() {
+    void malformedTextIsRejectedWithTheApacheRemark() {
         refused("orderMessageEnable=\\u12", 1, "string2Properties error");
     }
 
@@ -122,23 +122,23 @@ class ConfigHandlersTest {
         for (int i = 0; i < 1_000; i++) {
             text.append("k".repeat(500)).append(i).append("=1\n");
         }
-        Reply answer = update(text.toString());
+        Reply response = update(text.toString());
 
-        assertRefused(answer, 1, "config update refused, nothing changed: unknown key [kkk");
-        assertThat(String.valueOf(answer.remark())).endsWith("and 990 more").hasSizeLessThan(3_000);
+        assertRefused(response, 1, "config update refused, nothing changed: unknown key [kkk");
+        assertThat(String.valueOf(response.remark())).endsWith("and 990 more").hasSizeLessThan(3_000);
     }
 
     @Test
     @Tag("318")
     void anUpdateThatCannotBeStoredIsRefusedAndChangesNothing() throws Exception {
-        Files.writeString(folder.resolve("data"), "in the way");
+        Files.writeString(directory.resolve("data"), "in the way");
 
         refused("orderMessageEnable=true", 1, "config update not applied: it could not be stored");
     }
 
     @Test
     @Tag("318")
-    void anUpdateIsAnsweredBusyWhenTooManyWait() {
+    void updateGetsSystemBusyWhenTheQueueIsFull() {
         server.admin.full = true;
 
         assertRefused(update("orderMessageEnable=true"), 2, "[OVERLOAD]system busy");
@@ -152,6 +152,6 @@ class ConfigHandlersTest {
     }
 
     private Reply update(String text) {
-        return server.ask(new UpdateNamesrvConfig(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
+        return server.call(new UpdateNamesrvConfig(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
 }

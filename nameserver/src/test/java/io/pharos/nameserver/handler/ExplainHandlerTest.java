@@ -27,20 +27,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("31020")
 class ExplainHandlerTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
         server.register(master("a", "orders"));
         server.register(broker("c1", "b", 0, "b:10911", "z2", registration(topics("orders"))));
     }
 
     @Test
-    void theFenceIsShownWithWhoSetItAndWhy() {
-        server.ask(new SetFence(null, "a", null, "drain", null));
+    void explanationShowsTheAuthorAndReasonOfAFence() {
+        server.call(new SetFence(null, "a", null, "drain", null));
 
         RouteExplanation explained = explain(new ExplainRoute("orders", null, null));
 
@@ -55,10 +55,10 @@ class ExplainHandlerTest {
     }
 
     @Test
-    void theRouteThatIsAnsweredIsTheOneExplained() {
-        server.ask(new SetFence(null, "a", "orders", "drain", null));
-        Reply answer = server.ask(server.peer, Command.VERSION, new GetRouteInfo("orders", true, true, "z2", null));
-        TopicRoute route = RouteCodec.decode(answer.body());
+    void explanationMatchesTheRouteResponse() {
+        server.call(new SetFence(null, "a", "orders", "drain", null));
+        Reply response = server.call(server.peer, Command.VERSION, new GetRouteInfo("orders", true, true, "z2", null));
+        TopicRoute route = RouteCodec.decode(response.body());
 
         RouteExplanation explained = explain(new ExplainRoute("orders", null, "z2"));
 
@@ -72,11 +72,11 @@ class ExplainHandlerTest {
                             .isEqualTo(route.queues().get(0).permission());
                 });
         assertThat(explained.revision())
-                .isEqualTo(GetRouteInfo.Answer.from(answer.ext()).revision());
+                .isEqualTo(GetRouteInfo.Answer.from(response.ext()).revision());
     }
 
     @Test
-    void aClientThatMayNotAskIsToldByWhichKey() {
+    void explanationNamesTheKeyThatRejectsAClient() {
         RouteExplanation explained = explain(new ExplainRoute("orders", "10.0.0.1:5000", null));
         assertThat(explained.outcome().result()).isEqualTo("not_allowed");
         assertThat(explained.outcome().code()).isEqualTo(16);
@@ -89,44 +89,44 @@ class ExplainHandlerTest {
     }
 
     @Test
-    void anAbsentTopicIsAnAnswerAndNoFailure() {
+    void missingTopicIsExplainedWithASuccessResponse() {
         RouteExplanation explained = explain(new ExplainRoute("nobody", null, null));
         assertThat(explained.outcome().result()).isEqualTo("not_found");
         assertThat(explained.outcome().cause()).isEqualTo("just_started");
-        assertThat(server.ask(new GetRouteInfo("nobody", true, false, null, null))
+        assertThat(server.call(new GetRouteInfo("nobody", true, false, null, null))
                         .remark())
                 .contains(explained.outcome().summary());
     }
 
     @Test
-    void whatCannotBeAskedIsRefusedByName() {
+    void invalidFieldsAreRejectedByName() {
         assertRefused(
-                server.ask(ExplainRoute.SPEC.code(), ExtFields.EMPTY),
+                server.call(ExplainRoute.SPEC.code(), ExtFields.EMPTY),
                 1,
                 "EXPLAIN_ROUTE: header field topic is missing; it is mandatory");
         assertRefused(
-                server.ask(new ExplainRoute("", null, null)),
+                server.call(new ExplainRoute("", null, null)),
                 1,
                 "EXPLAIN_ROUTE: header field topic is []; it is mandatory");
         assertRefused(
-                server.ask(new ExplainRoute("t".repeat(5_000), null, null)),
+                server.call(new ExplainRoute("t".repeat(5_000), null, null)),
                 1,
                 "EXPLAIN_ROUTE: header field topic is [tt");
         assertRefused(
-                server.ask(new ExplainRoute("orders", null, "z".repeat(256))),
+                server.call(new ExplainRoute("orders", null, "z".repeat(256))),
                 1,
                 "EXPLAIN_ROUTE: header field zone is [zz");
         for (String wrong : new String[] {"somewhere", "somewhere:10", "10.0.0:1", "300.1.1.1", "::1"}) {
             assertRefused(
-                    server.ask(new ExplainRoute("orders", wrong, null)),
+                    server.call(new ExplainRoute("orders", wrong, null)),
                     1,
                     "EXPLAIN_ROUTE: header field clientAddress is [" + wrong + "]; it must be 10.1.2.3, ");
         }
     }
 
-    private RouteExplanation explain(ExplainRoute question) {
-        Reply answer = server.ask(question);
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        return RouteExplanation.decode(answer.body());
+    private RouteExplanation explain(ExplainRoute request) {
+        Reply response = server.call(request);
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        return RouteExplanation.decode(response.body());
     }
 }

@@ -6,7 +6,7 @@ import io.pharos.remoting.Connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A peer without a socket; handlers answer and never call it. */
+/** A connection without a socket. Handlers respond to it but never call it. */
 final class FakeConnection implements Connection {
     private final long id;
     private boolean open = true;

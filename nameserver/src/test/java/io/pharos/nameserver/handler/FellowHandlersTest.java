@@ -24,30 +24,30 @@ class FellowHandlersTest {
     private static final SeenBroker A = new SeenBroker("c1", "a", 0, "a:10911");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
         server.register(master("a", "orders"));
     }
 
     @Test
     @Tag("31004")
-    void aFellowIsToldAllDecisionsAndTheBrokers() {
-        server.ask(new WipeWritePermission("a"));
-        server.ask(new AddWritePermission("a"));
+    void peerReceivesAllDecisionsAndBrokers() {
+        server.call(new WipeWritePermission("a"));
+        server.call(new AddWritePermission("a"));
 
-        FellowNews news = FellowNews.decode(server.ask(new GetDecisions(null)).body());
+        FellowNews news = FellowNews.decode(server.call(new GetDecisions(null)).body());
 
         assertThat(news.node()).isEqualTo("n1");
         assertThat(news.nowMillis()).isEqualTo(server.clock.wallMillis());
         assertThat(news.brokers()).containsExactly(A);
         assertThat(news.decisions()).singleElement().satisfies(decision -> {
             assertThat(decision.key()).isEqualTo(FenceKey.broker("c1", "a"));
-            assertThat(decision.fenced()).as("lifted ones are told too").isFalse();
+            assertThat(decision.fenced()).as("lifted fences are included").isFalse();
         });
     }
 
@@ -57,7 +57,7 @@ class FellowHandlersTest {
         SeenBroker b = new SeenBroker("c1", "b", 0, "b:10911");
         assertThat(report()).isEqualTo(new FellowReport.Entry("n2:9876", "unasked", null, List.of(), List.of()));
 
-        server.answersOfFellows.put(
+        server.peerResponses.put(
                 "n2:9876", Reply.ok(new FellowNews("n2", 1, List.<Decision>of(), List.of(b)).encode()));
         server.fellows.poll();
         assertThat(report()).isEqualTo(new FellowReport.Entry("n2:9876", "answering", 0L, List.of(), List.of()));
@@ -67,7 +67,7 @@ class FellowHandlersTest {
     }
 
     private FellowReport.Entry report() {
-        return FellowReport.decode(server.ask(new GetDivergence()).body())
+        return FellowReport.decode(server.call(new GetDivergence()).body())
                 .fellows()
                 .get(0);
     }

@@ -37,13 +37,13 @@ class FenceHandlersTest {
     private static final SetFence DRAIN = new SetFence(null, "a", null, "drain", null);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
         server.register(master("a", "orders", "bills"));
         server.register(master("b", "orders"));
     }
@@ -51,13 +51,13 @@ class FenceHandlersTest {
     @Test
     @Tag("205")
     void stoppingWritesCountsTheTopicsShowsInTheirRoutesAndIsOnDisk() throws Exception {
-        Reply answer = server.ask(new WipeWritePermission("a"));
+        Reply response = server.call(new WipeWritePermission("a"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext()).isEqualTo(ExtFields.of("wipeTopicCount", "2"));
+        assertThat(response.code()).isZero();
+        assertThat(response.ext()).isEqualTo(ExtFields.of("wipeTopicCount", "2"));
         assertThat(permissions("orders")).containsExactly(4, 6);
         assertThat(permissions("bills")).containsExactly(4);
-        assertThat(FenceStore.open(folder.resolve("fences"), FileOps.system(), server.clock, "n2")
+        assertThat(FenceStore.open(directory.resolve("fences"), FileOps.system(), server.clock, "n2")
                         .holds(FenceKey.broker("c1", "a")))
                 .isTrue();
     }
@@ -65,32 +65,32 @@ class FenceHandlersTest {
     @Test
     @Tag("205")
     void stoppingWritesOfAnUnknownBrokerIsRefusedByItsName() {
-        assertRefused(server.ask(new WipeWritePermission("nobody")), 1, "stop-write refused: " + UNKNOWN);
+        assertRefused(server.call(new WipeWritePermission("nobody")), 1, "stop-write refused: " + UNKNOWN);
         server.assertMandatory(new WipeWritePermission("a"), "brokerName");
         assertThat(server.fences.size()).isZero();
     }
 
     @Test
     @Tag("205")
-    void stoppingWritesAgainKeepsTheReasonAndTakesAnEndAway() {
-        server.ask(DRAIN);
-        server.ask(new WipeWritePermission("a"));
+    void repeatedStopKeepsTheReasonAndRemovesTheExpiry() {
+        server.call(DRAIN);
+        server.call(new WipeWritePermission("a"));
         assertThat(list()).singleElement().extracting(Decision::reason).isEqualTo("drain");
 
-        server.ask(new SetFence(null, "a", null, "for a while", now() + 1_000));
-        server.ask(new WipeWritePermission("a"));
+        server.call(new SetFence(null, "a", null, "for a while", now() + 1_000));
+        server.call(new WipeWritePermission("a"));
         assertThat(list()).singleElement().extracting(Decision::expiresAtMillis).isNull();
     }
 
     @Test
     @Tag("205")
     void aStopThatCannotBeStoredIsRefusedAndChangesNothing() throws Exception {
-        breakTheFolder();
+        breakDirectory();
 
-        Reply answer = server.ask(new WipeWritePermission("a"));
+        Reply response = server.call(new WipeWritePermission("a"));
 
         assertRefused(
-                answer,
+                response,
                 1,
                 "stop-write of broker[a] of cluster[c1] refused: it could not be stored, see the log of the name server");
         assertThat(permissions("orders")).containsExactly(6, 6);
@@ -98,52 +98,52 @@ class FenceHandlersTest {
 
     @Test
     @Tag("205")
-    void aStopIsAnsweredBusyWhenTooManyWait() {
+    void stopGetsSystemBusyWhenTheQueueIsFull() {
         server.admin.full = true;
 
-        assertRefused(server.ask(new WipeWritePermission("a")), 2, "[OVERLOAD]system busy");
+        assertRefused(server.call(new WipeWritePermission("a")), 2, "[OVERLOAD]system busy");
         assertThat(server.fences.size()).isZero();
     }
 
     @Test
     @Tag("327")
-    void liftingTheStopCountsTheTopicsAndGivesBackWhatIsRegistered() {
-        server.ask(new WipeWritePermission("a"));
+    void liftingTheStopCountsTopicsAndRestoresPermissions() {
+        server.call(new WipeWritePermission("a"));
 
-        Reply answer = server.ask(new AddWritePermission("a"));
+        Reply response = server.call(new AddWritePermission("a"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext()).isEqualTo(ExtFields.of("addTopicCount", "2"));
+        assertThat(response.code()).isZero();
+        assertThat(response.ext()).isEqualTo(ExtFields.of("addTopicCount", "2"));
         assertThat(permissions("orders")).containsExactly(6, 6);
-        assertThat(server.ask(new AddWritePermission("a")).ext())
-                .as("as the original, without a stop")
+        assertThat(server.call(new AddWritePermission("a")).ext())
+                .as("without a stop, as in Apache RocketMQ")
                 .isEqualTo(ExtFields.of("addTopicCount", "2"));
     }
 
     @Test
     @Tag("327")
-    void liftingTheStopOfABrokerThatIsAwayCountsNoTopic() {
-        server.ask(new WipeWritePermission("a"));
-        server.ask(new UnregisterBroker("a", "a:10911", "c1", 0));
+    void liftingTheStopOfAnOfflineBrokerCountsNoTopic() {
+        server.call(new WipeWritePermission("a"));
+        server.call(new UnregisterBroker("a", "a:10911", "c1", 0));
 
-        assertThat(server.ask(new AddWritePermission("a")).ext()).isEqualTo(ExtFields.of("addTopicCount", "0"));
-        assertRefused(server.ask(new AddWritePermission("a")), 1, "lifting a stop-write refused: broker[a]");
+        assertThat(server.call(new AddWritePermission("a")).ext()).isEqualTo(ExtFields.of("addTopicCount", "0"));
+        assertRefused(server.call(new AddWritePermission("a")), 1, "lifting a stop-write refused: broker[a]");
     }
 
     @Test
     @Tag("327")
     void liftingTheStopOfAnUnknownBrokerIsRefusedByItsName() {
-        assertRefused(server.ask(new AddWritePermission("nobody")), 1, "lifting a stop-write refused: " + UNKNOWN);
+        assertRefused(server.call(new AddWritePermission("nobody")), 1, "lifting a stop-write refused: " + UNKNOWN);
         server.assertMandatory(new AddWritePermission("a"), "brokerName");
     }
 
     @Test
     @Tag("327")
     void liftingTheStopOfABrokerLeavesTheFencesOfItsTopics() {
-        server.ask(new WipeWritePermission("a"));
-        server.ask(new SetFence(null, "a", "orders", "move", null));
+        server.call(new WipeWritePermission("a"));
+        server.call(new SetFence(null, "a", "orders", "move", null));
 
-        server.ask(new AddWritePermission("a"));
+        server.call(new AddWritePermission("a"));
 
         assertThat(permissions("orders")).containsExactly(4, 6);
         assertThat(permissions("bills")).containsExactly(6);
@@ -151,10 +151,10 @@ class FenceHandlersTest {
 
     @Test
     @Tag("31001")
-    void aFenceSaysWhoWhenAndWhy() {
-        Reply answer = server.ask(DRAIN);
+    void fenceRecordsAuthorTimeAndReason() {
+        Reply response = server.call(DRAIN);
 
-        assertThat(answer.ext()).as(String.valueOf(answer.remark())).isEqualTo(ExtFields.of("affected", "2"));
+        assertThat(response.ext()).as(String.valueOf(response.remark())).isEqualTo(ExtFields.of("affected", "2"));
         assertThat(list()).singleElement().satisfies(fence -> {
             assertThat(fence.key()).isEqualTo(FenceKey.broker("c1", "a"));
             assertThat(fence.by()).isEqualTo(new Decision.By("10.0.0.9:40001", null));
@@ -166,11 +166,11 @@ class FenceHandlersTest {
     @Test
     @Tag("31001")
     void aTopicIsFencedOnOneBrokerOrEverywhere() {
-        assertThat(server.ask(new SetFence(null, "b", "orders", "move", null)).ext())
+        assertThat(server.call(new SetFence(null, "b", "orders", "move", null)).ext())
                 .isEqualTo(ExtFields.of("affected", "1"));
         assertThat(permissions("orders")).containsExactly(6, 4);
 
-        assertThat(server.ask(new SetFence(null, null, "orders", "move", null)).ext())
+        assertThat(server.call(new SetFence(null, null, "orders", "move", null)).ext())
                 .isEqualTo(ExtFields.of("affected", "2"));
         assertThat(permissions("orders")).containsExactly(4, 4);
     }
@@ -178,14 +178,14 @@ class FenceHandlersTest {
     @Test
     @Tag("31001")
     void aFenceEndsByItselfAtItsExpiry() {
-        server.ask(new SetFence("c1", "a", null, "for a while", now() + 10_000));
+        server.call(new SetFence("c1", "a", null, "for a while", now() + 10_000));
         assertThat(permissions("bills")).containsExactly(4);
 
         server.scheduler.advance(Duration.ofSeconds(11));
 
         assertThat(permissions("bills")).containsExactly(6);
         assertThat(list()).isEmpty();
-        assertRefused(server.ask(new LiftFence(null, "a", null, null)), 1, "LIFT_FENCE refused: no fence holds on ");
+        assertRefused(server.call(new LiftFence(null, "a", null, null)), 1, "LIFT_FENCE refused: no fence holds on ");
     }
 
     @Test
@@ -211,11 +211,11 @@ class FenceHandlersTest {
         refuses(new SetFence(null, "a", null, "r", 1L), "expiresAt[1] is not in the future");
         for (String time : new String[] {"tomorrow", "-1", "99999999999999"}) {
             assertRefused(
-                    server.ask(31_001, HandlerFixture.with(DRAIN.toExt(), "expiresAt", time)),
+                    server.call(31_001, HandlerFixture.with(DRAIN.toExt(), "expiresAt", time)),
                     1,
                     "SET_FENCE: header field expiresAt is [" + time + "]");
         }
-        assertThat(server.ask(new SetFence(null, "a", null, "r".repeat(256), null))
+        assertThat(server.call(new SetFence(null, "a", null, "r".repeat(256), null))
                         .code())
                 .isZero();
     }
@@ -230,45 +230,46 @@ class FenceHandlersTest {
         }
         server.fences.merge(many);
 
-        Reply answer = server.ask(DRAIN);
+        Reply response = server.call(DRAIN);
 
-        assertRefused(answer, 1, "SET_FENCE of broker[a] of cluster[c1] refused: there would be 5001 fences");
-        assertThat(answer.remark()).contains("at most 5000").contains("fence brokers");
+        assertRefused(response, 1, "SET_FENCE of broker[a] of cluster[c1] refused: there would be 5001 fences");
+        assertThat(response.remark()).contains("at most 5000").contains("fence brokers");
     }
 
     @Test
     @Tag("31002")
-    void oneFenceIsLiftedAndOthersGoOn() {
-        server.ask(DRAIN);
-        server.ask(new SetFence(null, "a", "bills", "move", null));
-        server.ask(new SetFence(null, null, "orders", "move", null));
+    void liftingOneFenceKeepsTheOthers() {
+        server.call(DRAIN);
+        server.call(new SetFence(null, "a", "bills", "move", null));
+        server.call(new SetFence(null, null, "orders", "move", null));
 
-        assertThat(server.ask(new LiftFence(null, "a", null, "done")).ext()).isEqualTo(ExtFields.of("affected", "2"));
+        assertThat(server.call(new LiftFence(null, "a", null, "done")).ext()).isEqualTo(ExtFields.of("affected", "2"));
         assertThat(permissions("bills")).containsExactly(4);
-        assertThat(server.ask(new LiftFence("c1", "a", "bills", null)).ext()).isEqualTo(ExtFields.of("affected", "1"));
+        assertThat(server.call(new LiftFence("c1", "a", "bills", null)).ext()).isEqualTo(ExtFields.of("affected", "1"));
         assertThat(permissions("bills")).containsExactly(6);
         assertThat(permissions("orders")).containsExactly(4, 4);
-        assertThat(server.ask(new LiftFence(null, null, "orders", null)).ext())
+        assertThat(server.call(new LiftFence(null, null, "orders", null)).ext())
                 .isEqualTo(ExtFields.of("affected", "2"));
         assertThat(permissions("orders")).containsExactly(6, 6);
     }
 
     @Test
     @Tag("31002")
-    void theFenceOfWhatIsAwayIsLifted() {
-        server.ask(DRAIN);
-        server.ask(new SetFence(null, null, "bills", "move", null));
-        server.ask(new UnregisterBroker("a", "a:10911", "c1", 0));
+    void fenceOfAnOfflineBrokerOrTopicCanBeLifted() {
+        server.call(DRAIN);
+        server.call(new SetFence(null, null, "bills", "move", null));
+        server.call(new UnregisterBroker("a", "a:10911", "c1", 0));
 
-        assertThat(server.ask(new LiftFence(null, "a", null, null)).ext()).isEqualTo(ExtFields.of("affected", "0"));
-        assertThat(server.ask(new LiftFence(null, null, "bills", null)).ext()).isEqualTo(ExtFields.of("affected", "0"));
+        assertThat(server.call(new LiftFence(null, "a", null, null)).ext()).isEqualTo(ExtFields.of("affected", "0"));
+        assertThat(server.call(new LiftFence(null, null, "bills", null)).ext())
+                .isEqualTo(ExtFields.of("affected", "0"));
         assertThat(list()).isEmpty();
     }
 
     @Test
     @Tag("31002")
-    void liftingWhatIsNotFencedIsRefusedByItsName() {
-        server.ask(DRAIN);
+    void liftingAMissingFenceIsRejectedByName() {
+        server.call(DRAIN);
         lifts(new LiftFence(null, "b", null, null), "no fence holds on broker[b]; see LIST_FENCES");
         lifts(new LiftFence("c2", "a", null, null), "no fence holds on broker[a] of cluster[c2]; see LIST_FENCES");
         lifts(new LiftFence(null, null, "orders", null), "no fence holds on topic[orders] everywhere; see");
@@ -280,11 +281,11 @@ class FenceHandlersTest {
     @Test
     @Tag("31002")
     void aLiftThatCannotBeStoredIsRefusedAndChangesNothing() throws Exception {
-        server.ask(DRAIN);
-        breakTheFolder();
+        server.call(DRAIN);
+        breakDirectory();
 
         assertRefused(
-                server.ask(new LiftFence(null, "a", null, null)),
+                server.call(new LiftFence(null, "a", null, null)),
                 1,
                 "LIFT_FENCE of broker[a] of cluster[c1] refused: it could not be stored");
         assertThat(permissions("bills")).containsExactly(4);
@@ -292,28 +293,28 @@ class FenceHandlersTest {
 
     @Test
     @Tag("31003")
-    void onlyFencesThatHoldAreListed() {
+    void onlyActiveFencesAreListed() {
         assertThat(list()).isEmpty();
-        server.ask(DRAIN);
-        server.ask(new WipeWritePermission("b"));
-        server.ask(new AddWritePermission("b"));
+        server.call(DRAIN);
+        server.call(new WipeWritePermission("b"));
+        server.call(new AddWritePermission("b"));
 
-        DecisionList list = DecisionList.decode(server.ask(new ListFences()).body());
+        DecisionList list = DecisionList.decode(server.call(new ListFences()).body());
 
         assertThat(list.nowMillis()).isEqualTo(now());
         assertThat(list.decisions()).extracting(Decision::key).containsExactly(FenceKey.broker("c1", "a"));
     }
 
     private void refuses(SetFence request, String why) {
-        assertRefused(server.ask(request), 1, "SET_FENCE refused: " + why);
+        assertRefused(server.call(request), 1, "SET_FENCE refused: " + why);
     }
 
     private void lifts(LiftFence request, String why) {
-        assertRefused(server.ask(request), 1, "LIFT_FENCE refused: " + why);
+        assertRefused(server.call(request), 1, "LIFT_FENCE refused: " + why);
     }
 
     private List<Decision> list() {
-        return DecisionList.decode(server.ask(new ListFences()).body()).decisions();
+        return DecisionList.decode(server.call(new ListFences()).body()).decisions();
     }
 
     private long now() {
@@ -322,21 +323,20 @@ class FenceHandlersTest {
 
     private List<Integer> permissions(String topic) {
         return RouteCodec.decode(
-                        server.ask(new GetRouteInfo(topic, true, false, null)).body())
+                        server.call(new GetRouteInfo(topic, true, false, null)).body())
                 .queues()
                 .stream()
                 .map(QueueData::permission)
                 .toList();
     }
 
-    /** Puts a file in the place of the fences' folder. */
     @Test
-    void stopsThatCannotBeStoredAndAreRepeatedLeaveAFewLines() throws Exception {
-        breakTheFolder();
+    void storageFailureLogsAreRateLimited() throws Exception {
+        breakDirectory();
 
         try (LogLines lines = new LogLines("io.pharos.nameserver")) {
             for (int i = 0; i < 60; i++) {
-                assertThat(server.ask(new WipeWritePermission("a")).code()).isEqualTo(1);
+                assertThat(server.call(new WipeWritePermission("a")).code()).isEqualTo(1);
             }
 
             assertThat(lines.of("fence not stored request=[stop-write of broker[a] of cluster[c1]]"))
@@ -344,10 +344,10 @@ class FenceHandlersTest {
         }
     }
 
-    private void breakTheFolder() throws Exception {
-        Path data = folder.resolve("fences");
+    private void breakDirectory() throws Exception {
+        Path data = directory.resolve("fences");
         if (Files.exists(data)) {
-            Files.move(data, folder.resolve("elsewhere"));
+            Files.move(data, directory.resolve("elsewhere"));
         }
         Files.writeString(data, "in the way");
     }

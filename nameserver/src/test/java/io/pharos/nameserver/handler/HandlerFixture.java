@@ -54,7 +54,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** A name server's request table over real stores in a folder, and a peer to ask it. All runs on the test's thread. */
+/**
+ * A name server's request table on real stores, with a peer that sends requests. Everything runs on the test thread.
+ */
 final class HandlerFixture implements RouteEffects {
     static final Duration COALESCING = Duration.ofMillis(20);
 
@@ -75,21 +77,21 @@ final class HandlerFixture implements RouteEffects {
     final Routes routes;
     final FenceStore fences;
     final Fellows fellows;
-    final Map<String, Reply> answersOfFellows = new HashMap<>();
+    final Map<String, Reply> peerResponses = new HashMap<>();
     final RouteWatch watch;
     final RequestTable table;
     private final Dispatcher dispatcher;
 
-    HandlerFixture(Path folder, String... settings) throws IOException, InvalidConfig {
-        Path file = folder.resolve("kvConfig.json");
-        LogLimiter noise = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
+    HandlerFixture(Path directory, String... settings) throws IOException, InvalidConfig {
+        Path file = directory.resolve("kvConfig.json");
+        LogLimiter logLimiter = new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20);
         kv = KvStore.open(file, FileOps.system());
         Map<String, String> flags = new HashMap<>();
-        flags.put("dataDir", folder.resolve("data").toString());
+        flags.put("dataDir", directory.resolve("data").toString());
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }
-        config = NameServerConfig.reader().flags(flags).build().inForce(FileOps.system(), noise);
+        config = NameServerConfig.reader().flags(flags).build().inForce(FileOps.system(), logLimiter);
         config.onChange(changes::add);
         routes = new Routes(
                 clock,
@@ -106,10 +108,10 @@ final class HandlerFixture implements RouteEffects {
                 clock,
                 scheduler);
         routes.onChange(watch::changed);
-        fences = FenceStore.open(folder.resolve("fences"), FileOps.system(), clock, "n1");
+        fences = FenceStore.open(directory.resolve("fences"), FileOps.system(), clock, "n1");
         fences.onChange(routes::fence);
         scheduler.every(SCAN, fences::tick);
-        fellows = new Fellows(List.of("n2:9876"), this::askFellow, null, fences, routes, clock, Runnable::run);
+        fellows = new Fellows(List.of("n2:9876"), this::callPeer, null, fences, routes, clock, Runnable::run);
         scheduler.every(SCAN, () -> routes.scan(SCAN));
         table = NameServerRequestTable.of(
                 new NameServerRequestTable.Subjects(
@@ -117,7 +119,7 @@ final class HandlerFixture implements RouteEffects {
                         kv,
                         config,
                         watch,
-                        new Fencing(fences, routes, noise),
+                        new Fencing(fences, routes, logLimiter),
                         fellows,
                         new Sources(),
                         new Ownership(() -> Credentials.NONE)),
@@ -127,43 +129,43 @@ final class HandlerFixture implements RouteEffects {
                     registeredBytes += bytes;
                 },
                 request -> null,
-                noise);
-        dispatcher = new Dispatcher(table, noise);
+                logLimiter);
+        dispatcher = new Dispatcher(table, logLimiter);
     }
 
-    private CompletableFuture<Command> askFellow(String address, Request request) {
-        Reply answer = answersOfFellows.get(address);
-        return answer == null
+    private CompletableFuture<Command> callPeer(String address, Request request) {
+        Reply response = peerResponses.get(address);
+        return response == null
                 ? CompletableFuture.failedFuture(new IOException("no connection to " + address))
                 : CompletableFuture.completedFuture(new Command(
-                        answer.code(),
+                        response.code(),
                         Language.JAVA,
                         Command.VERSION,
                         7,
                         1,
-                        answer.remark(),
-                        answer.ext(),
-                        answer.body()));
+                        response.remark(),
+                        response.ext(),
+                        response.body()));
     }
 
-    Reply ask(Request request) {
-        return ask(peer, Command.VERSION, request);
+    Reply call(Request request) {
+        return call(peer, Command.VERSION, request);
     }
 
-    Reply ask(Connection from, int version, Request request) {
-        return ask(from, version, request.spec().code(), request.toExt(), request.body());
+    Reply call(Connection from, int version, Request request) {
+        return call(from, version, request.spec().code(), request.toExt(), request.body());
     }
 
     /** Sends any fields under any code. */
-    Reply ask(int code, ExtFields fields) {
-        return ask(peer, Command.VERSION, code, fields, Command.NO_BODY);
+    Reply call(int code, ExtFields fields) {
+        return call(peer, Command.VERSION, code, fields, Command.NO_BODY);
     }
 
-    private Reply ask(Connection from, int version, int code, ExtFields fields, ByteBuffer body) {
+    private Reply call(Connection from, int version, int code, ExtFields fields, ByteBuffer body) {
         return send(from, version, code, fields, body).join();
     }
 
-    /** Asks without waiting for the answer. */
+    /** Sends a request without waiting for the response. */
     CompletableFuture<Reply> send(Request request) {
         return send(peer, Command.VERSION, request.spec().code(), request.toExt(), request.body());
     }
@@ -175,33 +177,33 @@ final class HandlerFixture implements RouteEffects {
 
     /** Registers a broker and expects success. */
     void register(RegisterBroker registration) {
-        Reply answer = ask(registration);
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
+        Reply response = call(registration);
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
     }
 
-    /** Each of the fields is mandatory: without it the request is refused by its name, in the protocol's words. */
+    /** Asserts that the request is rejected without each of these fields, with a remark that names the field. */
     void assertMandatory(Request request, String... fields) {
         RequestSpec<?> spec = request.spec();
         for (String field : fields) {
-            Reply answer = ask(spec.code(), without(request.toExt(), field));
-            assertRefused(answer, 1, spec.name() + ": header field " + field + " is missing; it is mandatory");
+            Reply response = call(spec.code(), without(request.toExt(), field));
+            assertRefused(response, 1, spec.name() + ": header field " + field + " is missing; it is mandatory");
         }
     }
 
-    static void assertRefused(Reply answer, int code, String remarkStart) {
-        assertThat(answer.remark()).startsWith(remarkStart);
-        assertThat(answer.code()).isEqualTo(code);
-        assertThat(answer.ext().get("revision") != null).isEqualTo(code == ResponseCode.TOPIC_NOT_EXIST);
-        assertThat(answer.ext().size()).isEqualTo(code == ResponseCode.TOPIC_NOT_EXIST ? 1 : 0);
-        assertThat(answer.body().hasRemaining()).isFalse();
+    static void assertRefused(Reply response, int code, String remarkStart) {
+        assertThat(response.remark()).startsWith(remarkStart);
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.ext().get("revision") != null).isEqualTo(code == ResponseCode.TOPIC_NOT_EXIST);
+        assertThat(response.ext().size()).isEqualTo(code == ResponseCode.TOPIC_NOT_EXIST ? 1 : 0);
+        assertThat(response.body().hasRemaining()).isFalse();
     }
 
-    /** Success with nothing to say. */
-    static void assertPlainSuccess(Reply answer) {
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        assertThat(answer.remark()).isNull();
-        assertThat(answer.ext().isEmpty()).isTrue();
-        assertThat(answer.body().hasRemaining()).isFalse();
+    /** Asserts a success response without remark, fields or body. */
+    static void assertPlainSuccess(Reply response) {
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        assertThat(response.remark()).isNull();
+        assertThat(response.ext().isEmpty()).isTrue();
+        assertThat(response.body().hasRemaining()).isFalse();
     }
 
     static ExtFields without(ExtFields fields, String field) {
@@ -216,8 +218,8 @@ final class HandlerFixture implements RouteEffects {
         return changed.put(field, value).build();
     }
 
-    static String text(Reply answer) {
-        return StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+    static String text(Reply response) {
+        return StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
     }
 
     @Override
@@ -230,7 +232,7 @@ final class HandlerFixture implements RouteEffects {
         peer.close();
     }
 
-    /** What explanations are given: the fences, and what tests say about addresses. */
+    /** Supplies explanations with the real fences and fixed rules for addresses. */
     private final class Sources implements ExplanationSources {
         @Override
         public @Nullable Decision fence(FenceKey key) {
@@ -248,7 +250,7 @@ final class HandlerFixture implements RouteEffects {
         }
     }
 
-    /** Runs tasks at once or as told, unless it is full. */
+    /** Runs tasks inline or on the configured executor, unless it is marked as full. */
     static final class Pool implements Executor {
         boolean full;
         Executor threads = Runnable::run;

@@ -21,29 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KvHandlersTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
     }
 
     @Test
     @Tag("100")
-    void aValueIsOnDiskBeforeThePutIsAnswered() throws Exception {
-        assertPlainSuccess(server.ask(new PutKvConfig("ns", "k", "v")));
+    void valueIsPersistedBeforeTheResponse() throws Exception {
+        assertPlainSuccess(server.call(new PutKvConfig("ns", "k", "v")));
 
-        assertThat(folder.resolve("kvConfig.json")).hasContent("{\"configTable\":{\"ns\":{\"k\":\"v\"}}}");
+        assertThat(directory.resolve("kvConfig.json")).hasContent("{\"configTable\":{\"ns\":{\"k\":\"v\"}}}");
     }
 
     @Test
     @Tag("100")
     void anEmptyValueIsAValue() {
-        assertPlainSuccess(server.ask(new PutKvConfig("ns", "k", "")));
+        assertPlainSuccess(server.call(new PutKvConfig("ns", "k", "")));
 
-        assertThat(server.ask(new GetKvConfig("ns", "k")).ext()).isEqualTo(ExtFields.of("value", ""));
+        assertThat(server.call(new GetKvConfig("ns", "k")).ext()).isEqualTo(ExtFields.of("value", ""));
     }
 
     @Test
@@ -51,7 +51,7 @@ class KvHandlersTest {
     void aPutNeedsNamespaceKeyAndValue() {
         server.assertMandatory(new PutKvConfig("ns", "k", "v"), "namespace", "key", "value");
         assertRefused(
-                server.ask(new PutKvConfig(" ", "k", "v")),
+                server.call(new PutKvConfig(" ", "k", "v")),
                 1,
                 "PUT_KV_CONFIG: header field namespace is [ ]; it is mandatory");
         assertThat(server.kv.size()).isZero();
@@ -60,62 +60,62 @@ class KvHandlersTest {
     @Test
     @Tag("100")
     void aPutThatCannotBeStoredNamesTheEntryAndChangesNothing() throws Exception {
-        server.ask(new PutKvConfig("ns", "k", "old"));
-        breakTheFolder();
+        server.call(new PutKvConfig("ns", "k", "old"));
+        breakDirectory();
 
-        Reply answer = server.ask(new PutKvConfig("ns", "k", "new"));
+        Reply response = server.call(new PutKvConfig("ns", "k", "new"));
 
-        assertRefused(answer, 1, "PUT_KV_CONFIG of namespace[ns] key[k] refused: ");
-        assertThat(answer.remark()).contains("the log").doesNotContain(folder.toString());
-        assertThat(server.ask(new GetKvConfig("ns", "k")).ext()).isEqualTo(ExtFields.of("value", "old"));
+        assertRefused(response, 1, "PUT_KV_CONFIG of namespace[ns] key[k] refused: ");
+        assertThat(response.remark()).contains("the log").doesNotContain(directory.toString());
+        assertThat(server.call(new GetKvConfig("ns", "k")).ext()).isEqualTo(ExtFields.of("value", "old"));
     }
 
     @Test
     @Tag("100")
-    void aPutOverTheBoundOfTheStoreSaysTheBoundAndWhatToDo() {
-        Reply answer = server.ask(new PutKvConfig("ns", "k", "v".repeat(KvStore.MAX_BYTES)));
+    void putOverTheSizeLimitNamesTheLimitAndRemedy() {
+        Reply response = server.call(new PutKvConfig("ns", "k", "v".repeat(KvStore.MAX_BYTES)));
 
-        assertRefused(answer, 1, "PUT_KV_CONFIG of namespace[ns] key[k] refused: ");
-        assertThat(answer.remark()).contains("at most " + KvStore.MAX_BYTES).contains("delete entries first");
+        assertRefused(response, 1, "PUT_KV_CONFIG of namespace[ns] key[k] refused: ");
+        assertThat(response.remark()).contains("at most " + KvStore.MAX_BYTES).contains("delete entries first");
     }
 
     @Test
     @Tag("100")
-    void aPutIsAnsweredBusyWhenTooManyWait() {
+    void putGetsSystemBusyWhenTheQueueIsFull() {
         server.admin.full = true;
 
-        assertRefused(server.ask(new PutKvConfig("ns", "k", "v")), 2, "[OVERLOAD]system busy");
+        assertRefused(server.call(new PutKvConfig("ns", "k", "v")), 2, "[OVERLOAD]system busy");
         assertThat(server.kv.size()).isZero();
     }
 
     @Test
     @Tag("101")
-    void aValueIsAnsweredAsAField() {
-        server.ask(new PutKvConfig("ns", "k", "a;b=c"));
+    void valueIsReturnedAsAHeaderField() {
+        server.call(new PutKvConfig("ns", "k", "a;b=c"));
 
-        Reply answer = server.ask(new GetKvConfig("ns", "k"));
+        Reply response = server.call(new GetKvConfig("ns", "k"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext()).isEqualTo(ExtFields.of("value", "a;b=c"));
-        assertThat(answer.body().hasRemaining()).isFalse();
+        assertThat(response.code()).isZero();
+        assertThat(response.ext()).isEqualTo(ExtFields.of("value", "a;b=c"));
+        assertThat(response.body().hasRemaining()).isFalse();
     }
 
     @Test
     @Tag("101")
-    void anUnknownNamespaceOrKeyIsNotFoundInTheOriginalsWords() {
-        server.ask(new PutKvConfig("ns", "k", "v"));
+    void unknownNamespaceOrKeyGetsTheApacheRemark() {
+        server.call(new PutKvConfig("ns", "k", "v"));
 
-        assertRefused(server.ask(new GetKvConfig("ns", "no")), 22, "No config item, Namespace: ns Key: no");
-        assertRefused(server.ask(new GetKvConfig("no", "k")), 22, "No config item, Namespace: no Key: k");
+        assertRefused(server.call(new GetKvConfig("ns", "no")), 22, "No config item, Namespace: ns Key: no");
+        assertRefused(server.call(new GetKvConfig("no", "k")), 22, "No config item, Namespace: no Key: k");
     }
 
     @Test
     @Tag("101")
-    void anAbsurdKeyIsShownBoundedInItsRefusal() {
-        Reply answer = server.ask(new GetKvConfig("n\ns", "k".repeat(100_000)));
+    void overlongKeyIsTruncatedInTheRemark() {
+        Reply response = server.call(new GetKvConfig("n\ns", "k".repeat(100_000)));
 
-        assertRefused(answer, 22, "No config item, Namespace: n?s Key: kkk");
-        assertThat(String.valueOf(answer.remark())).hasSizeLessThan(400);
+        assertRefused(response, 22, "No config item, Namespace: n?s Key: kkk");
+        assertThat(String.valueOf(response.remark())).hasSizeLessThan(400);
     }
 
     @Test
@@ -127,18 +127,18 @@ class KvHandlersTest {
     @Test
     @Tag("102")
     void aDeletedValueIsGoneOnDiskToo() throws Exception {
-        server.ask(new PutKvConfig("ns", "k", "v"));
+        server.call(new PutKvConfig("ns", "k", "v"));
 
-        assertPlainSuccess(server.ask(new DeleteKvConfig("ns", "k")));
+        assertPlainSuccess(server.call(new DeleteKvConfig("ns", "k")));
 
-        assertThat(server.ask(new GetKvConfig("ns", "k")).code()).isEqualTo(22);
-        assertThat(folder.resolve("kvConfig.json")).hasContent("{\"configTable\":{\"ns\":{}}}");
+        assertThat(server.call(new GetKvConfig("ns", "k")).code()).isEqualTo(22);
+        assertThat(directory.resolve("kvConfig.json")).hasContent("{\"configTable\":{\"ns\":{}}}");
     }
 
     @Test
     @Tag("102")
-    void deletingWhatIsNotThereSucceeds() {
-        assertPlainSuccess(server.ask(new DeleteKvConfig("no", "no")));
+    void deletingAMissingKeySucceeds() {
+        assertPlainSuccess(server.call(new DeleteKvConfig("no", "no")));
     }
 
     @Test
@@ -150,35 +150,35 @@ class KvHandlersTest {
     @Test
     @Tag("102")
     void aDeleteThatCannotBeStoredNamesTheEntryAndChangesNothing() throws Exception {
-        server.ask(new PutKvConfig("ns", "k", "v"));
-        breakTheFolder();
+        server.call(new PutKvConfig("ns", "k", "v"));
+        breakDirectory();
 
         assertRefused(
-                server.ask(new DeleteKvConfig("ns", "k")), 1, "DELETE_KV_CONFIG of namespace[ns] key[k] refused: ");
+                server.call(new DeleteKvConfig("ns", "k")), 1, "DELETE_KV_CONFIG of namespace[ns] key[k] refused: ");
         assertThat(server.kv.get("ns", "k")).contains("v");
     }
 
     @Test
     @Tag("219")
     void aNamespaceIsListedSorted() {
-        server.ask(new PutKvConfig("ns", "b", "2"));
-        server.ask(new PutKvConfig("ns", "a", "1"));
+        server.call(new PutKvConfig("ns", "b", "2"));
+        server.call(new PutKvConfig("ns", "a", "1"));
 
-        Reply answer = server.ask(new GetKvListByNamespace("ns"));
+        Reply response = server.call(new GetKvListByNamespace("ns"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(HandlerFixture.text(answer)).isEqualTo("{\"table\":{\"a\":\"1\",\"b\":\"2\"}}");
+        assertThat(response.code()).isZero();
+        assertThat(HandlerFixture.text(response)).isEqualTo("{\"table\":{\"a\":\"1\",\"b\":\"2\"}}");
     }
 
     @Test
     @Tag("219")
     void anEmptiedNamespaceIsAnEmptyListAndAnUnknownOneIsNotFound() {
-        server.ask(new PutKvConfig("ns", "a", "1"));
-        server.ask(new DeleteKvConfig("ns", "a"));
+        server.call(new PutKvConfig("ns", "a", "1"));
+        server.call(new DeleteKvConfig("ns", "a"));
 
-        assertThat(HandlerFixture.text(server.ask(new GetKvListByNamespace("ns"))))
+        assertThat(HandlerFixture.text(server.call(new GetKvListByNamespace("ns"))))
                 .isEqualTo("{\"table\":{}}");
-        assertRefused(server.ask(new GetKvListByNamespace("no")), 22, "No config item, Namespace: no");
+        assertRefused(server.call(new GetKvListByNamespace("no")), 22, "No config item, Namespace: no");
     }
 
     @Test
@@ -187,9 +187,9 @@ class KvHandlersTest {
         server.assertMandatory(new GetKvListByNamespace("ns"), "namespace");
     }
 
-    private void breakTheFolder() throws IOException {
-        Path moved = folder.resolveSibling(folder.getFileName() + "-moved");
-        Files.move(folder, moved);
-        Files.writeString(folder, "in the way");
+    private void breakDirectory() throws IOException {
+        Path moved = directory.resolveSibling(directory.getFileName() + "-moved");
+        Files.move(directory, moved);
+        Files.writeString(directory, "in the way");
     }
 }

@@ -26,7 +26,7 @@ class NameServerRequestTableTest {
             WatchHandlersTest.class);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void everyRequestHasAHandlerAndEveryHandlerATest() throws Exception {
@@ -34,18 +34,18 @@ class NameServerRequestTableTest {
                 .map(RequestSpec::code)
                 .toArray(Integer[]::new);
 
-        assertThat(new HandlerFixture(folder).table.codes()).containsExactlyInAnyOrder(specified);
+        assertThat(new HandlerFixture(directory).table.codes()).containsExactlyInAnyOrder(specified);
         assertThat(TESTS.stream().flatMap(NameServerRequestTableTest::testedCodes))
                 .as("codes that tests of this package are tagged with")
                 .contains(specified);
     }
 
     @Test
-    void anUnknownCodeIsRefusedInTheOriginalsWords() throws Exception {
-        HandlerFixture server = new HandlerFixture(folder);
+    void unknownCodeGetsTheApacheRemark() throws Exception {
+        HandlerFixture server = new HandlerFixture(directory);
         for (int code : new int[] {0, -1, 905, 1_500, Integer.MAX_VALUE}) {
             HandlerFixture.assertRefused(
-                    server.ask(code, ExtFields.EMPTY), 3, " request type " + code + " not supported");
+                    server.call(code, ExtFields.EMPTY), 3, " request type " + code + " not supported");
         }
     }
 

@@ -13,12 +13,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes that are repeated and not applied leave a few lines. */
+/** Repeated failed changes write a bounded number of log lines. */
 class NoiseTest {
     private static final int LINES = 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void updatesThatAreRefused() throws Exception {
@@ -30,7 +30,7 @@ class NoiseTest {
 
     @Test
     void updatesThatAreNotStored() throws Exception {
-        Files.writeString(folder.resolve("data"), "in the way");
+        Files.writeString(directory.resolve("data"), "in the way");
 
         assertBounded(
                 new UpdateNamesrvConfig(ByteBuffer.wrap("orderMessageEnable=true".getBytes(US_ASCII))),
@@ -40,8 +40,8 @@ class NoiseTest {
 
     @Test
     void valuesThatAreNotStored() throws Exception {
-        HandlerFixture server = new HandlerFixture(folder);
-        Files.createDirectories(folder.resolve("kvConfig.json").resolve("in the way"));
+        HandlerFixture server = new HandlerFixture(directory);
+        Files.createDirectories(directory.resolve("kvConfig.json").resolve("in the way"));
 
         assertBounded(
                 server,
@@ -51,14 +51,14 @@ class NoiseTest {
     }
 
     private void assertBounded(Request request, String start, String rest) throws Exception {
-        assertBounded(new HandlerFixture(folder), request, start, rest);
+        assertBounded(new HandlerFixture(directory), request, start, rest);
     }
 
     private static void assertBounded(HandlerFixture server, Request request, String start, String rest)
             throws Exception {
         try (LogLines lines = new LogLines("io.pharos")) {
             for (int i = 0; i < 3 * LINES; i++) {
-                assertThat(server.ask(request).code()).isEqualTo(1);
+                assertThat(server.call(request).code()).isEqualTo(1);
             }
             assertThat(lines.of(start)).hasSize(LINES).allMatch(line -> line.contains(rest));
         }

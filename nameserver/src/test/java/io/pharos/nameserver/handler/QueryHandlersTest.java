@@ -42,13 +42,13 @@ class QueryHandlersTest {
     private static final int FIRST_STANDARD_VERSION = 401;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
     }
 
     @Test
@@ -57,12 +57,12 @@ class QueryHandlersTest {
         server.register(master("a", "orders", "bills"));
         server.register(slave("a", 1));
 
-        Reply answer = server.ask(route("orders"));
+        Reply response = server.call(route("orders"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext().size()).isEqualTo(1);
-        assertThat(answer.ext().get("revision")).startsWith("run-");
-        assertThat(RouteCodec.decode(answer.body()))
+        assertThat(response.code()).isZero();
+        assertThat(response.ext().size()).isEqualTo(1);
+        assertThat(response.ext().get("revision")).startsWith("run-");
+        assertThat(RouteCodec.decode(response.body()))
                 .isEqualTo(new TopicRoute(
                         List.of(new BrokerData(
                                 "c1", "a", new TreeMap<>(Map.of(0L, "a:10911", 1L, "a-1:10911")), null, false)),
@@ -74,14 +74,14 @@ class QueryHandlersTest {
 
     @Test
     @Tag("105")
-    void theDialectFollowsTheAskersVersionAndWish() {
+    void dialectFollowsTheClientsVersionAndFlag() {
         server.register(master("a", "orders"));
 
-        assertThat(text(ask(LAST_LENIENT_VERSION, route("orders")))).contains("{0:\"a:10911\"}");
-        assertThat(text(ask(FIRST_STANDARD_VERSION, route("orders")))).contains("{\"0\":\"a:10911\"}");
-        assertThat(text(ask(LAST_LENIENT_VERSION, new GetRouteInfo("orders", true, false, null))))
+        assertThat(text(call(LAST_LENIENT_VERSION, route("orders")))).contains("{0:\"a:10911\"}");
+        assertThat(text(call(FIRST_STANDARD_VERSION, route("orders")))).contains("{\"0\":\"a:10911\"}");
+        assertThat(text(call(LAST_LENIENT_VERSION, new GetRouteInfo("orders", true, false, null))))
                 .contains("{\"0\":\"a:10911\"}");
-        assertThat(text(ask(0, route("orders")))).contains("{0:\"a:10911\"}");
+        assertThat(text(call(0, route("orders")))).contains("{0:\"a:10911\"}");
     }
 
     @Test
@@ -90,7 +90,7 @@ class QueryHandlersTest {
         server.register(broker("c1", "near", 0, "n:1", "z1", registration(topics("orders"))));
         server.register(broker("c1", "far", 0, "f:1", "z2", registration(topics("orders"))));
 
-        assertThat(text(server.ask(new GetRouteInfo("orders", true, true, "z1"))))
+        assertThat(text(server.call(new GetRouteInfo("orders", true, true, "z1"))))
                 .contains("n:1")
                 .doesNotContain("f:1");
         for (GetRouteInfo whole : List.of(
@@ -98,7 +98,7 @@ class QueryHandlersTest {
                 new GetRouteInfo("orders", true, true, null),
                 new GetRouteInfo("orders", true, true, " "),
                 new GetRouteInfo("orders", true, false, "z1"))) {
-            assertThat(text(server.ask(whole))).contains("n:1", "f:1");
+            assertThat(text(server.call(whole))).contains("n:1", "f:1");
         }
     }
 
@@ -108,59 +108,59 @@ class QueryHandlersTest {
         server.register(master("a", "orders"));
 
         assertRefused(
-                server.ask(new GetRouteInfo("orders", true, true, "z".repeat(256))),
+                server.call(new GetRouteInfo("orders", true, true, "z".repeat(256))),
                 1,
                 "header field __ZONE_NAME is [zzz");
-        assertThat(server.ask(new GetRouteInfo("orders", true, true, "z".repeat(255)))
+        assertThat(server.call(new GetRouteInfo("orders", true, true, "z".repeat(255)))
                         .code())
                 .isZero();
-        assertThat(server.ask(new GetRouteInfo("orders", true, false, "z".repeat(256)))
+        assertThat(server.call(new GetRouteInfo("orders", true, false, "z".repeat(256)))
                         .code())
                 .isZero();
     }
 
     @Test
     @Tag("105")
-    void aPollThatNamesTheCurrentRevisionIsAnsweredUnchanged() {
+    void pollWithTheCurrentRevisionGetsUnchanged() {
         server.register(master("a", "orders"));
         for (String topic : List.of("orders", "nobody")) {
             String held =
-                    GetRouteInfo.Answer.from(server.ask(route(topic)).ext()).revision();
+                    GetRouteInfo.Answer.from(server.call(route(topic)).ext()).revision();
 
-            Reply answer = server.ask(new GetRouteInfo(topic, false, false, null, held));
+            Reply response = server.call(new GetRouteInfo(topic, false, false, null, held));
 
-            assertThat(answer.code()).isEqualTo(31_090);
-            assertThat(answer.ext().get("revision")).isEqualTo(held);
-            assertThat(answer.body().hasRemaining()).isFalse();
+            assertThat(response.code()).isEqualTo(31_090);
+            assertThat(response.ext().get("revision")).isEqualTo(held);
+            assertThat(response.body().hasRemaining()).isFalse();
         }
         String held =
-                GetRouteInfo.Answer.from(server.ask(route("orders")).ext()).revision();
+                GetRouteInfo.Answer.from(server.call(route("orders")).ext()).revision();
         server.register(slave("a", 1));
-        assertThat(server.ask(new GetRouteInfo("orders", false, false, null, held))
+        assertThat(server.call(new GetRouteInfo("orders", false, false, null, held))
                         .code())
                 .isZero();
-        assertThat(server.ask(new GetRouteInfo("orders", false, false, null, "?"))
+        assertThat(server.call(new GetRouteInfo("orders", false, false, null, "?"))
                         .code())
                 .isZero();
     }
 
     @Test
     @Tag("105")
-    void anUnknownTopicIsNotFoundInTheOriginalsWordsAroundItsCause() {
-        assertThat(String.valueOf(server.ask(route("nobody")).remark()).split("\n"))
+    void unknownTopicGetsTheApacheRemarkWithACause() {
+        assertThat(String.valueOf(server.call(route("nobody")).remark()).split("\n"))
                 .hasSize(3)
                 .startsWith("No topic route info in name server for the topic: nobody")
                 .endsWith("See https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.");
-        assertThat(server.ask(route("nobody")).code()).isEqualTo(17);
+        assertThat(server.call(route("nobody")).code()).isEqualTo(17);
     }
 
     @Test
     @Tag("105")
-    void anAbsurdTopicIsShownBoundedInItsRefusal() {
-        Reply answer = server.ask(route("a\nb" + "t".repeat(1_000_000)));
+    void overlongTopicIsTruncatedInTheRemark() {
+        Reply response = server.call(route("a\nb" + "t".repeat(1_000_000)));
 
-        assertRefused(answer, 17, "No topic route info in name server for the topic: a?bttt");
-        assertThat(String.valueOf(answer.remark())).hasSizeLessThan(400);
+        assertRefused(response, 17, "No topic route info in name server for the topic: a?bttt");
+        assertThat(String.valueOf(response.remark())).hasSizeLessThan(400);
     }
 
     @Test
@@ -168,7 +168,7 @@ class QueryHandlersTest {
     void aRouteQueryNeedsItsTopic() {
         server.assertMandatory(route("orders"), "topic");
         assertRefused(
-                server.ask(105, ExtFields.of("topic", "")),
+                server.call(105, ExtFields.of("topic", "")),
                 1,
                 "GET_ROUTEINFO_BY_TOPIC: header field topic is []; it is mandatory");
     }
@@ -181,10 +181,10 @@ class QueryHandlersTest {
         server.register(broker("c2", "b", 0, "b:1", "z1", registration(List.of())));
 
         for (int version : new int[] {0, LAST_LENIENT_VERSION, Command.VERSION}) {
-            Reply answer = ask(version, new GetBrokerClusterInfo());
+            Reply response = call(version, new GetBrokerClusterInfo());
 
-            assertThat(answer.code()).isZero();
-            assertThat(text(answer))
+            assertThat(response.code()).isZero();
+            assertThat(text(response))
                     .isEqualTo("{\"brokerAddrTable\":{"
                             + "\"a\":{\"brokerAddrs\":{\"0\":\"a:10911\",\"1\":\"a-1:10911\"},\"brokerName\":\"a\","
                             + "\"cluster\":\"c1\",\"enableActingMaster\":false},"
@@ -197,7 +197,7 @@ class QueryHandlersTest {
     @Test
     @Tag("106")
     void withoutBrokersTheClusterListIsEmptyTables() {
-        assertThat(text(server.ask(new GetBrokerClusterInfo())))
+        assertThat(text(server.call(new GetBrokerClusterInfo())))
                 .isEqualTo("{\"brokerAddrTable\":{},\"clusterAddrTable\":{}}");
     }
 
@@ -207,11 +207,11 @@ class QueryHandlersTest {
         server.register(master("a"));
         server.register(slave("a", 1));
 
-        Reply answer = server.ask(new GetBrokerMemberGroup("c1", "a"));
+        Reply response = server.call(new GetBrokerMemberGroup("c1", "a"));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.remark()).isNull();
-        assertThat(text(answer))
+        assertThat(response.code()).isZero();
+        assertThat(response.remark()).isNull();
+        assertThat(text(response))
                 .isEqualTo("{\"brokerMemberGroup\":{\"brokerAddrs\":{\"0\":\"a:10911\",\"1\":\"a-1:10911\"},"
                         + "\"brokerName\":\"a\",\"cluster\":\"c1\"}}");
     }
@@ -219,7 +219,7 @@ class QueryHandlersTest {
     @Test
     @Tag("901")
     void anUnknownGroupHasNoMembersAndBothNamesAreNeeded() {
-        assertThat(text(server.ask(new GetBrokerMemberGroup("c1", "nobody"))))
+        assertThat(text(server.call(new GetBrokerMemberGroup("c1", "nobody"))))
                 .isEqualTo("{\"brokerMemberGroup\":{\"brokerAddrs\":{},\"brokerName\":\"nobody\",\"cluster\":\"c1\"}}");
         server.assertMandatory(new GetBrokerMemberGroup("c1", "a"), "clusterName", "brokerName");
     }
@@ -229,7 +229,7 @@ class QueryHandlersTest {
     void allTopicsAreListedSorted() {
         server.register(master("a", "orders", "bills"));
 
-        assertThat(text(server.ask(new GetAllTopicList()))).isEqualTo("{\"topicList\":[\"bills\",\"orders\"]}");
+        assertThat(text(server.call(new GetAllTopicList()))).isEqualTo("{\"topicList\":[\"bills\",\"orders\"]}");
     }
 
     @Test
@@ -238,19 +238,19 @@ class QueryHandlersTest {
         server.register(master("a", "orders"));
         server.register(broker("c2", "b", 0, "b:1", null, registration(topics("bills"))));
 
-        assertThat(text(server.ask(new GetTopicsByCluster("c2")))).isEqualTo("{\"topicList\":[\"bills\"]}");
-        assertThat(text(server.ask(new GetTopicsByCluster("nowhere")))).isEqualTo("{\"topicList\":[]}");
+        assertThat(text(server.call(new GetTopicsByCluster("c2")))).isEqualTo("{\"topicList\":[\"bills\"]}");
+        assertThat(text(server.call(new GetTopicsByCluster("nowhere")))).isEqualTo("{\"topicList\":[]}");
         server.assertMandatory(new GetTopicsByCluster("c1"), "cluster");
     }
 
     @Test
     @Tag("304")
     void clustersAndBrokersAreSystemTopicsAndABrokerIsNamed() {
-        assertThat(text(server.ask(new GetSystemTopicList()))).isEqualTo("{\"topicList\":[]}");
+        assertThat(text(server.call(new GetSystemTopicList()))).isEqualTo("{\"topicList\":[]}");
         server.register(master("b"));
         server.register(master("a"));
 
-        assertThat(text(server.ask(new GetSystemTopicList())))
+        assertThat(text(server.call(new GetSystemTopicList())))
                 .isEqualTo("{\"brokerAddr\":\"a:10911\",\"topicList\":[\"a\",\"b\",\"c1\"]}");
     }
 
@@ -271,9 +271,9 @@ class QueryHandlersTest {
                         topic("sub", 4, 6, 2),
                         topic("both", 4, 6, 3)))));
 
-        assertThat(text(server.ask(new GetUnitTopicList()))).isEqualTo("{\"topicList\":[\"both\",\"unit\"]}");
-        assertThat(text(server.ask(new GetHasUnitSubTopicList()))).isEqualTo("{\"topicList\":[\"both\",\"sub\"]}");
-        assertThat(text(server.ask(new GetHasUnitSubUnunitTopicList()))).isEqualTo("{\"topicList\":[\"sub\"]}");
+        assertThat(text(server.call(new GetUnitTopicList()))).isEqualTo("{\"topicList\":[\"both\",\"unit\"]}");
+        assertThat(text(server.call(new GetHasUnitSubTopicList()))).isEqualTo("{\"topicList\":[\"both\",\"sub\"]}");
+        assertThat(text(server.call(new GetHasUnitSubUnunitTopicList()))).isEqualTo("{\"topicList\":[\"sub\"]}");
     }
 
     @Test
@@ -282,7 +282,7 @@ class QueryHandlersTest {
     @Tag("311")
     @Tag("312")
     @Tag("313")
-    void listsThatAreTurnedOffAreRefusedInTheOriginalsWord() {
+    void disabledListsGetTheApacheRemark() {
         server.config.update("enableAllTopicList=false\nenableTopicList=false", new Who("test", null));
         List<Request> off = List.of(
                 new GetAllTopicList(),
@@ -291,9 +291,9 @@ class QueryHandlersTest {
                 new GetHasUnitSubTopicList(),
                 new GetHasUnitSubUnunitTopicList());
         for (Request request : off) {
-            assertRefused(server.ask(request), 1, "disable");
+            assertRefused(server.call(request), 1, "disable");
         }
-        assertThat(server.ask(new GetSystemTopicList()).code()).isZero();
+        assertThat(server.call(new GetSystemTopicList()).code()).isZero();
     }
 
     @Test
@@ -302,7 +302,7 @@ class QueryHandlersTest {
     @Tag("224")
     @Tag("304")
     @Tag("311")
-    void longListsAreAnsweredBusyWhenTooManyWaitAndRoutesAreNot() {
+    void listsGetSystemBusyWhenTheQueueIsFullButRoutesDoNot() {
         server.register(master("a", "orders"));
         server.admin.full = true;
         List<Request> lists = List.of(
@@ -312,13 +312,13 @@ class QueryHandlersTest {
                 new GetSystemTopicList(),
                 new GetUnitTopicList());
         for (Request request : lists) {
-            assertRefused(server.ask(request), 2, "[OVERLOAD]system busy");
+            assertRefused(server.call(request), 2, "[OVERLOAD]system busy");
         }
-        assertThat(server.ask(route("orders")).code()).isZero();
+        assertThat(server.call(route("orders")).code()).isZero();
     }
 
-    private Reply ask(int version, Request request) {
-        return server.ask(server.peer, version, request);
+    private Reply call(int version, Request request) {
+        return server.call(server.peer, version, request);
     }
 
     private static GetRouteInfo route(String topic) {

@@ -38,31 +38,31 @@ class RegisterBrokerHandlerTest {
     private static final int BEFORE_FULL_BODIES = RegistrationCodec.FIRST_FULL_VERSION - 1;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
     }
 
     @Test
-    void aMasterIsRegisteredWhenItIsAnsweredAndToldNothing() {
-        assertPlainSuccess(server.ask(master("a", "orders")));
+    void masterIsRegisteredBeforeAnEmptyResponse() {
+        assertPlainSuccess(server.call(master("a", "orders")));
 
         assertThat(server.routes.topics()).containsExactly("orders");
         assertThat(server.outcomes).containsExactly(Outcome.CHANGED);
     }
 
     @Test
-    void aSlaveIsToldItsMaster() {
+    void slaveReceivesItsMastersAddresses() {
         server.register(master("a", "orders"));
 
-        Reply answer = server.ask(slave("a", 1));
+        Reply response = server.call(slave("a", 1));
 
-        assertThat(answer.code()).isZero();
-        assertThat(answer.ext())
+        assertThat(response.code()).isZero();
+        assertThat(response.ext())
                 .isEqualTo(ExtFields.builder()
                         .put("haServerAddr", "ha-a:10911")
                         .put("masterAddr", "a:10911")
@@ -70,17 +70,17 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
-    void aSlaveWithoutAMasterIsToldNothing() {
-        assertPlainSuccess(server.ask(slave("a", 1)));
+    void slaveWithoutAMasterGetsAnEmptyResponse() {
+        assertPlainSuccess(server.call(slave("a", 1)));
     }
 
     @Test
     void theOrderConfigurationComesBackUnlessThatIsTurnedOff() {
-        server.ask(new PutKvConfig("ORDER_TOPIC_CONFIG", "orders", "a:4"));
+        server.call(new PutKvConfig("ORDER_TOPIC_CONFIG", "orders", "a:4"));
 
-        assertThat(HandlerFixture.text(server.ask(master("a")))).isEqualTo("{\"table\":{\"orders\":\"a:4\"}}");
+        assertThat(HandlerFixture.text(server.call(master("a")))).isEqualTo("{\"table\":{\"orders\":\"a:4\"}}");
         server.config.update("returnOrderTopicConfigToBroker=false", new Who("test", null));
-        assertPlainSuccess(server.ask(master("a")));
+        assertPlainSuccess(server.call(master("a")));
     }
 
     @Test
@@ -89,26 +89,26 @@ class RegisterBrokerHandlerTest {
         server.register(slave("a", 1, "orders"));
         server.decoding.full = true;
 
-        assertPlainSuccess(server.ask(slave("a", 1, "orders")));
+        assertPlainSuccess(server.call(slave("a", 1, "orders")));
         assertThat(server.outcomes).last().isEqualTo(Outcome.UNCHANGED);
     }
 
     @Test
-    void everyFormOfTheBodyIsTakenForWhatItIs() {
+    void everyBodyEncodingIsRecognized() {
         RegisterBroker request = master("a");
         byte[] deflated = RegistrationCodec.encodeDeflated(registration(topics("deflated")), false);
         byte[] legacy = RegistrationCodec.encodeLegacy(registration(topics("legacy")));
 
         server.register(withBody(request, true, 0, deflated));
         assertThat(server.routes.topics()).containsExactly("deflated");
-        assertPlainSuccess(server.ask(server.peer, BEFORE_FULL_BODIES, withBody(request, false, 0, legacy)));
+        assertPlainSuccess(server.call(server.peer, BEFORE_FULL_BODIES, withBody(request, false, 0, legacy)));
         assertThat(server.routes.topics()).contains("legacy");
         server.register(withBody(request, false, 0, new byte[0]));
         assertThat(server.outcomes).containsExactly(Outcome.CHANGED, Outcome.CHANGED, Outcome.CHANGED);
     }
 
     @Test
-    void aDeflatedBodyThatIsNotSaidToBeSoIsAcceptedToo() {
+    void deflatedBodyWithoutTheFlagIsAccepted() {
         byte[] deflated = RegistrationCodec.encodeDeflated(registration(topics("orders")), true);
 
         server.register(withBody(master("a"), false, 0, deflated));
@@ -133,12 +133,12 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
-    void whatABrokerBefore5LeavesOutIsNotNeeded() {
+    void fieldsThatBrokersBefore5OmitAreOptional() {
         ExtFields fields = master("a").toExt();
         for (String optional : List.of("haServerAddr", "compressed", "bodyCrc32", "enableActingMaster")) {
             fields = without(fields, optional);
         }
-        assertPlainSuccess(server.ask(103, fields));
+        assertPlainSuccess(server.call(103, fields));
     }
 
     @Test
@@ -172,18 +172,18 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
-    void absurdRemoteTextIsShownBoundedInItsRefusal() {
-        Reply answer = server.ask(103, with(master("a").toExt(), "brokerName", "b".repeat(1_000_000)));
+    void overlongRemoteTextIsTruncatedInTheRemark() {
+        Reply response = server.call(103, with(master("a").toExt(), "brokerName", "b".repeat(1_000_000)));
 
-        assertRefused(answer, 1, "registration of broker[bbb");
-        assertThat(String.valueOf(answer.remark())).hasSizeLessThan(700);
+        assertRefused(response, 1, "registration of broker[bbb");
+        assertThat(String.valueOf(response.remark())).hasSizeLessThan(700);
     }
 
     @Test
     void skipsImpossibleTopicsAndRegistersTheRest() {
         for (var bad :
                 List.of(topic("bad", -1, 6, 0), topic("bad", (1 << 20) + 1, 6, 0), topic("x".repeat(256), 4, 6, 0))) {
-            Reply response = server.ask(
+            Reply response = server.call(
                     broker("c1", "a", 0, "a:10911", null, registration(List.of(topic("good", 4, 6, 0), bad))));
 
             assertThat(response.code()).isZero();
@@ -206,7 +206,7 @@ class RegisterBrokerHandlerTest {
         server.register(master("a", "orders"));
 
         assertRefused(
-                server.ask(broker("c2", "a", 0, "x:1", null, registration(topics("orders")))),
+                server.call(broker("c2", "a", 0, "x:1", null, registration(topics("orders")))),
                 1,
                 "registration of broker[a] id 0 at x:1 of cluster[c2] refused: cluster[c1] has a broker of that name;");
         assertThat(server.outcomes).last().isEqualTo(Outcome.REFUSED);
@@ -215,29 +215,29 @@ class RegisterBrokerHandlerTest {
     @Test
     void aRegistrationOverAClosedOrOlderConnectionIsRefused() {
         FakeConnection newer = new FakeConnection(2);
-        server.ask(newer, Command.VERSION, master("a"));
+        server.call(newer, Command.VERSION, master("a"));
         assertRefused(
-                server.ask(master("a", "orders")),
+                server.call(master("a", "orders")),
                 1,
                 "registration of broker[a] id 0 at a:10911 of cluster[c1] refused: a newer connection has registered it");
         FakeConnection closed = new FakeConnection(3);
         closed.close();
         assertRefused(
-                server.ask(closed, Command.VERSION, master("a")),
+                server.call(closed, Command.VERSION, master("a")),
                 1,
                 "registration of broker[a] id 0 at a:10911 of cluster[c1] refused: its connection is closed");
     }
 
     @Test
-    void aRegistrationIsAnsweredBusyWhenTooManyWaitToBeDecoded() {
+    void registrationGetsSystemBusyWhenTheDecodeQueueIsFull() {
         server.decoding.full = true;
 
-        assertRefused(server.ask(master("a", "orders")), 2, "[OVERLOAD]system busy");
+        assertRefused(server.call(master("a", "orders")), 2, "[OVERLOAD]system busy");
         assertThat(server.outcomes).containsExactly(Outcome.REFUSED);
         assertThat(server.routes.brokerCount()).isZero();
     }
 
-    /** Else registrations that take long to apply would wait without a bound, decoded. */
+    /** Otherwise decoded registrations that are slow to apply would queue without a bound. */
     @Test
     void theLaneWaitsUntilARegistrationIsApplied() throws InterruptedException {
         BlockingQueue<Runnable> changes = new LinkedBlockingQueue<>();
@@ -249,22 +249,22 @@ class RegisterBrokerHandlerTest {
             lane.start();
         };
 
-        CompletableFuture<Reply> answer = server.send(master("a", "orders"));
+        CompletableFuture<Reply> response = server.send(master("a", "orders"));
         Thread lane = lanes.take();
         Runnable change = changes.take();
         while (lane.isAlive() && lane.getState() != Thread.State.WAITING) {
             Thread.onSpinWait();
         }
         assertThat(lane.isAlive()).isTrue();
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
 
         change.run();
         lane.join();
-        assertPlainSuccess(answer.join());
+        assertPlainSuccess(response.join());
     }
 
     @Test
-    void textsThatNoBrokerHasAreRefusedByName() {
+    void overlongFieldsAreRejectedByName() {
         String start = "registration of broker[a] id 0 at a:10911 of cluster[c1] refused: ";
         for (String field : List.of("haServerAddr", "__ZONE_NAME")) {
             refused(field, "x".repeat(256), start + field + "[xxx");
@@ -274,13 +274,13 @@ class RegisterBrokerHandlerTest {
     }
 
     private void refused(RegisterBroker request, String remarkStart) {
-        assertRefused(server.ask(request), 1, remarkStart);
+        assertRefused(server.call(request), 1, remarkStart);
         assertThat(server.routes.brokerCount()).isZero();
         assertThat(server.outcomes).isNotEmpty().containsOnly(Outcome.REFUSED);
     }
 
     private void refused(String field, String value, String remarkStart) {
-        assertRefused(server.ask(103, with(master("a").toExt(), field, value)), 1, remarkStart);
+        assertRefused(server.call(103, with(master("a").toExt(), field, value)), 1, remarkStart);
         assertThat(server.routes.brokerCount()).isZero();
     }
 }

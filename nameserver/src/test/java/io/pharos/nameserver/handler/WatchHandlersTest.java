@@ -32,22 +32,22 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("31011")
 class WatchHandlersTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HandlerFixture server;
 
     @BeforeEach
     void open() throws Exception {
-        server = new HandlerFixture(folder);
+        server = new HandlerFixture(directory);
     }
 
     @Test
-    void theAnswerIsThatOfARouteQueryForEachTopic() {
+    void responseMatchesARouteQueryForEachTopic() {
         server.register(master("a", "orders"));
-        Reply route = server.ask(new GetRouteInfo("orders", true, false, null));
-        Reply none = server.ask(new GetRouteInfo("none", true, false, null));
+        Reply route = server.call(new GetRouteInfo("orders", true, false, null));
+        Reply none = server.call(new GetRouteInfo("none", true, false, null));
 
-        List<RouteStates.One> states = states(server.ask(WatchRoutes.of(list("orders", "none"))));
+        List<RouteStates.One> states = states(server.call(WatchRoutes.of(list("orders", "none"))));
 
         assertThat(states)
                 .containsExactly(
@@ -67,26 +67,26 @@ class WatchHandlersTest {
         server.register(broker("c1", "far", 0, "f:1", "z2", registration(topics("orders"))));
         ByteBuffer body = ByteBuffer.wrap(list("orders").encode());
 
-        Reply old = server.ask(server.peer, 400, new WatchRoutes(false, false, null, body));
+        Reply old = server.call(server.peer, 400, new WatchRoutes(false, false, null, body));
         assertThat(text(old)).contains("{0:\"n:1\"}", "f:1");
-        Reply zoned = server.ask(new WatchRoutes(false, true, "z1", body));
+        Reply zoned = server.call(new WatchRoutes(false, true, "z1", body));
         assertThat(text(zoned)).contains("{\"0\":\"n:1\"}").doesNotContain("f:1");
         assertThat(server.watch.subscriptions()).isEqualTo(1);
     }
 
     @Test
-    void aRevisionThatIsHeldMakesTheAnswerShort() {
+    void currentRevisionGetsAShortResponse() {
         server.register(master("a", "orders"));
-        String held = states(server.ask(WatchRoutes.of(list("orders")))).get(0).revision();
+        String held = states(server.call(WatchRoutes.of(list("orders")))).get(0).revision();
 
-        Reply answer = server.ask(WatchRoutes.of(new WatchList(Map.of("orders", Optional.of(held)))));
+        Reply response = server.call(WatchRoutes.of(new WatchList(Map.of("orders", Optional.of(held)))));
 
-        assertThat(states(answer))
+        assertThat(states(response))
                 .containsExactly(new RouteStates.One("orders", held, RouteStates.State.UNCHANGED, null));
     }
 
     @Test
-    void listsOverABoundAreRefusedByItsKeyBeforeAllOfThemIsRead() {
+    void oversizedListIsRejectedBeforeItIsFullyRead() {
         StringBuilder million = new StringBuilder("{\"topics\":{");
         for (int i = 0; i < 1_000_000; i++) {
             million.append(i == 0 ? "\"t" : ",\"t").append(i).append("\":null");
@@ -94,7 +94,7 @@ class WatchHandlersTest {
         ByteBuffer body = ByteBuffer.wrap(million.toString().getBytes(StandardCharsets.UTF_8));
 
         assertRefused(
-                server.ask(new WatchRoutes(true, false, null, body)),
+                server.call(new WatchRoutes(true, false, null, body)),
                 1,
                 "WATCH_ROUTES refused: a connection may watch 3 topics; watch the others over a further connection or"
                         + " raise watchMaxTopicsPerConnection");
@@ -104,29 +104,29 @@ class WatchHandlersTest {
     @Test
     void aBodyThatIsNoListIsRefused() {
         for (String body : List.of("", "[]", "{\"topics\":[\"a\"]}", "{\"topics\":{\"a\"", "\0")) {
-            Reply answer = server.ask(
+            Reply response = server.call(
                     new WatchRoutes(true, false, null, ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8))));
-            assertRefused(answer, 1, "watch list refused: ");
+            assertRefused(response, 1, "watch list refused: ");
         }
-        assertRefused(server.ask(new UnwatchRoutes(ByteBuffer.wrap(new byte[] {'['}))), 1, "watch list refused: ");
+        assertRefused(server.call(new UnwatchRoutes(ByteBuffer.wrap(new byte[] {'['}))), 1, "watch list refused: ");
     }
 
     @Test
     void topicsAreUnwatchedByNameOrAllTogether() {
-        server.ask(WatchRoutes.of(list("a", "b", "c")));
+        server.call(WatchRoutes.of(list("a", "b", "c")));
 
         HandlerFixture.assertPlainSuccess(
-                server.ask(new UnwatchRoutes(ByteBuffer.wrap(list("a", "never").encode()))));
+                server.call(new UnwatchRoutes(ByteBuffer.wrap(list("a", "never").encode()))));
         assertThat(server.watch.subscriptions()).isEqualTo(2);
-        HandlerFixture.assertPlainSuccess(server.ask(new UnwatchRoutes(Command.NO_BODY)));
+        HandlerFixture.assertPlainSuccess(server.call(new UnwatchRoutes(Command.NO_BODY)));
         assertThat(server.watch.subscriptions()).isZero();
-        HandlerFixture.assertPlainSuccess(server.ask(new UnwatchRoutes(Command.NO_BODY)));
+        HandlerFixture.assertPlainSuccess(server.call(new UnwatchRoutes(Command.NO_BODY)));
     }
 
     @Test
-    void aFullPoolAnswersBusy() {
+    void fullPoolGivesSystemBusy() {
         server.watching.full = true;
-        assertRefused(server.ask(WatchRoutes.of(list("a"))), 2, "[OVERLOAD]system busy");
+        assertRefused(server.call(WatchRoutes.of(list("a"))), 2, "[OVERLOAD]system busy");
     }
 
     private static WatchList list(String... topics) {
@@ -137,8 +137,8 @@ class WatchHandlersTest {
         return new WatchList(list);
     }
 
-    private static List<RouteStates.One> states(Reply answer) {
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
-        return RouteStates.decode(answer.body());
+    private static List<RouteStates.One> states(Reply response) {
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
+        return RouteStates.decode(response.body());
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Tests of each request as a peer sees it: the whole request table over real stores, driven through the dispatcher
- * without a socket. Rules of routes are tested with the routes; here it is what an answer says, and what is refused.
+ * Tests each request from the peer's side: the whole request table on real stores, driven through the dispatcher
+ * without a socket. These tests cover responses and rejections; the route package tests the routing rules.
  */
 @NullMarked
 package io.pharos.nameserver.handler;

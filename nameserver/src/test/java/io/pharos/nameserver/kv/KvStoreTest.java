@@ -19,17 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KvStoreTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file = Path.of("");
 
     @BeforeEach
     void nameTheFile() {
-        file = folder.resolve("namesrv").resolve("kvConfig.json");
+        file = directory.resolve("namesrv").resolve("kvConfig.json");
     }
 
     @Test
-    void valuesSurviveARestartInTheOriginalsShape() throws IOException {
+    void valuesSurviveARestartInTheApacheFormat() throws IOException {
         open().put("ORDER_TOPIC_CONFIG", "Orders", "broker-a:4;broker-b:4");
         open().put("ns2", "k", "v");
         open().delete("ns2", "k");
@@ -65,8 +65,8 @@ class KvStoreTest {
     }
 
     @Test
-    void aFileOfTheOriginalIsTakenOver() throws IOException {
-        Files.createDirectories(folder.resolve("namesrv"));
+    void readsAFileOfApacheRocketMq() throws IOException {
+        Files.createDirectories(directory.resolve("namesrv"));
         Files.writeString(
                 file, "{\"other\":[1,{}],\"configTable\":{\"a\":{\"x\":\"1\",\"gone\":null,\"n\":7},\"b\":null}}");
 
@@ -90,22 +90,22 @@ class KvStoreTest {
                 "{\"configTable\":{}}x",
                 "{\"configTable\":{\"a\":{\"x\":[]}}}"
             })
-    void damageIsSetAsideAndTheNewestGoodGenerationIsUsed(String damage) throws IOException {
+    void corruptFileIsMovedAsideAndTheNewestValidGenerationIsUsed(String corruptContent) throws IOException {
         open().put("a", "x", "1");
         open().put("a", "x", "2");
-        Files.writeString(file, damage);
+        Files.writeString(file, corruptContent);
 
         KvStore store = open();
 
         assertThat(store.get("a", "x")).contains("2");
         assertThat(store.damage()).singleElement().asString().contains("kvConfig.json.damaged-1");
-        assertThat(Files.readString(folder.resolve("namesrv").resolve("kvConfig.json.damaged-1")))
-                .isEqualTo(damage);
+        assertThat(Files.readString(directory.resolve("namesrv").resolve("kvConfig.json.damaged-1")))
+                .isEqualTo(corruptContent);
     }
 
     @Test
-    void damageWithoutAGenerationLeavesAnEmptyStoreThatWorks() throws IOException {
-        Files.createDirectories(folder.resolve("namesrv"));
+    void corruptFileWithoutAGenerationLeavesAWorkingEmptyStore() throws IOException {
+        Files.createDirectories(directory.resolve("namesrv"));
         Files.writeString(file, "{");
 
         KvStore store = open();
@@ -119,8 +119,8 @@ class KvStoreTest {
     void aWriteThatFailsChangesNothing() throws IOException {
         KvStore store = open();
         store.put("a", "x", "1");
-        Path namesrv = folder.resolve("namesrv");
-        Files.move(namesrv, folder.resolve("elsewhere"));
+        Path namesrv = directory.resolve("namesrv");
+        Files.move(namesrv, directory.resolve("elsewhere"));
         Files.writeString(namesrv, "in the way");
 
         assertThatThrownBy(() -> store.put("a", "x", "2"))
@@ -143,18 +143,18 @@ class KvStoreTest {
     }
 
     @Test
-    void changesAndOnlyChangesAreHeardWhenTheyAreVisible() throws IOException {
+    void listenerReceivesOnlyEffectiveChanges() throws IOException {
         KvStore store = open();
-        List<String> heard = new ArrayList<>();
+        List<String> received = new ArrayList<>();
         store.onChange(namespace ->
-                heard.add(namespace + " " + store.namespace(namespace).orElseThrow()));
+                received.add(namespace + " " + store.namespace(namespace).orElseThrow()));
 
         store.put("ns", "k", "v");
         store.put("ns", "k", "v");
         store.delete("ns", "other");
         store.delete("ns", "k");
 
-        assertThat(heard).containsExactly("ns {k=v}", "ns {}");
+        assertThat(received).containsExactly("ns {k=v}", "ns {}");
     }
 
     private KvStore open() throws IOException {

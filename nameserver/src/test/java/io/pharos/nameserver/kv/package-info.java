@@ -1,4 +1,4 @@
-/** Tests of the key-value store on real folders. Damage is done by writing bytes over its files. */
+/** Tests of the key-value store on real directories. Files are corrupted by overwriting them. */
 @NullMarked
 package io.pharos.nameserver.kv;
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What the remark of "topic does not exist" says of the cause. */
+/** Tests the cause in the remark of a "topic does not exist" response. */
 class AbsencesTest {
     private static final Duration LONG = Duration.ofMinutes(3);
 
@@ -25,7 +25,7 @@ class AbsencesTest {
     private final RegistrationHeader b = master("b");
 
     @Test
-    void aNameServerThatNobodyHasRegisteredAtSaysHowOldItIs() {
+    void nameServerWithoutBrokersReportsItsUptime() {
         server.clock.advance(Duration.ofSeconds(12));
         assertThat(cause("orders"))
                 .isEqualTo("no broker has registered at this name server, which started 12 s ago; by default"
@@ -38,7 +38,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aYoungNameServerMayNotHaveHeardOfAllBrokers() {
+    void justStartedNameServerMayLackBrokers() {
         server.clock.advance(Duration.ofSeconds(12));
         server.register(a, topics(1, "bills"), 1);
         assertThat(cause("orders"))
@@ -47,7 +47,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aTopicThatNobodyEverHadWasNotCreatedHere() {
+    void unknownTopicIsReportedAsNotCreated() {
         settled("bills");
         assertThat(cause("orders"))
                 .isEqualTo("none of the registered brokers (1) has it: it was not created, or at brokers that register"
@@ -55,7 +55,7 @@ class AbsencesTest {
     }
 
     @Test
-    void whereBrokersCreateTopicsByThemselvesThatIsSaid() {
+    void automaticTopicCreationIsMentioned() {
         settled("TBW102");
         assertThat(cause("orders")).endsWith("elsewhere; brokers here create topics with their first message");
     }
@@ -69,7 +69,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aTopicThatAnOperatorDeletedSaysSo() {
+    void reportsDeletionByAnOperator() {
         settled("orders", "bills");
         get(server.routes.deleteTopic("orders", null));
         server.clock.advance(Duration.ofSeconds(5));
@@ -77,7 +77,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aTopicThatTheBrokerStoppedAnnouncingSaysSo() {
+    void reportsThatTheBrokerStoppedRegisteringTheTopic() {
         server.register(a, whole(a, 1, "orders"), 1);
         server.register(a, whole(a, 2), 1);
         server.register(a, whole(a, 3), 1);
@@ -86,7 +86,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aTopicThatLeftWithItsLastBrokerSaysHow() {
+    void reportsWhyTheLastBrokerWasRemoved() {
         settled("orders");
         server.register(b, topics(1, "orders"), 2);
         server.close(1);
@@ -126,7 +126,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aTopicThatCameBackAndLeftAgainNamesTheLastLeave() {
+    void reportsTheLatestRemoval() {
         settled("orders", "bills");
         get(server.routes.deleteTopic("orders", null));
         server.register(a, topics(2, "orders", "bills"), 1);
@@ -136,7 +136,7 @@ class AbsencesTest {
 
     @Test
     void aBrokerWhoseTopicsAreTooManyToRememberIsNamedForAWhile() {
-        String[] many = new String[Departures.MOST + 500];
+        String[] many = new String[RemovalHistory.MAX_ENTRIES + 500];
         for (int i = 0; i < many.length; i++) {
             many[i] = "t" + i;
         }
@@ -150,7 +150,7 @@ class AbsencesTest {
         long unremembered = List.of(many).stream()
                 .filter(topic -> cause(topic).equals(named))
                 .count();
-        assertThat(unremembered).isEqualTo(many.length - 1L - Departures.MOST);
+        assertThat(unremembered).isEqualTo(many.length - 1L - RemovalHistory.MAX_ENTRIES);
 
         server.register(b, topics(1, "bills"), 2);
         server.clock.advance(Duration.ofMinutes(11));
@@ -158,7 +158,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aNameThatDiffersLittleFromATopicsIsFound() {
+    void suggestsASimilarTopicName() {
         settled("orderTopic", "BILLS", "plain");
         String found = "there is a topic[%s], whose name differs in namespace, case or blanks";
         assertThat(cause("OrderTopic")).isEqualTo(String.format(found, "orderTopic"));
@@ -181,7 +181,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aNameThatNoTopicCanHaveIsCalledThat() {
+    void reportsAnInvalidTopicName() {
         settled("bills");
         String impossible = "no topic can have that name: it is blank, too long, or has control characters or slashes";
         for (String name : List.of(" ", "a/b", "a\nb", "t".repeat(100_000))) {
@@ -198,7 +198,7 @@ class AbsencesTest {
     }
 
     @Test
-    void aSlaveThatLeavesTakesNoTopicAlong() {
+    void removingASlaveRemovesNoTopic() {
         server.register(master("a"), topics(1, "orders"), 1);
         server.register(slave("a", 1), topics(1, "orders"), 2);
         server.close(2);
@@ -207,7 +207,7 @@ class AbsencesTest {
         assertThat(cause("orders")).endsWith("the broker unregistered");
     }
 
-    /** A broker with these topics, at a name server that everybody has had time to register at. */
+    /** Registers a broker with these topics and waits until the name server no longer counts as just started. */
     private void settled(String... names) {
         server.register(a, topics(1, names), 1);
         server.clock.advance(Duration.ofMinutes(1));
@@ -217,8 +217,8 @@ class AbsencesTest {
         return cause(server, topic);
     }
 
-    private static String cause(RoutesFixture asked, String topic) {
-        Reply reply = asked.routes.route(new RouteQuery(topic, true, null));
+    private static String cause(RoutesFixture fixture, String topic) {
+        Reply reply = fixture.routes.route(new RouteQuery(topic, true, null));
         assertThat(reply.code()).as(topic).isEqualTo(17);
         return between(reply.remark(), "\nLikeliest cause: ", ".\nSee https://");
     }

@@ -26,7 +26,7 @@ class AnswersTest {
     private final RegistrationHeader a = master("a");
 
     @Test
-    void unknownTopicIsAnsweredWithTheOriginalsTextAroundItsCause() {
+    void missingRouteGetsTheApacheRemarkWithACause() {
         Reply reply = server.routes.route(new RouteQuery("nope", true, null));
 
         assertThat(reply.code()).isEqualTo(17);
@@ -38,7 +38,7 @@ class AnswersTest {
     }
 
     @Test
-    void answerIsEncodedOncePerChange() {
+    void responseIsEncodedOncePerChange() {
         server.register(a, topics(1, "orders", "bills"), 1);
         RouteQuery query = new RouteQuery("orders", true, null);
         Reply first = server.routes.route(query);
@@ -51,7 +51,7 @@ class AnswersTest {
     }
 
     @Test
-    void orderConfigurationIsShownAndAChangeOfItIsNewsOfItsTopicAlone() {
+    void orderConfigurationChangeRevisesOnlyItsTopic() {
         server.register(a, topics(1, "orders", "bills"), 1);
         configure(false, Map.of("orders", "a:4", "later", "a:2"));
         assertThat(server.route("orders")).endsWith(" order a:4");
@@ -70,7 +70,7 @@ class AnswersTest {
     }
 
     @Test
-    void anAnswersRevisionNamesRunValueDialectAndZone() {
+    void revisionIdentifiesRunValueDialectAndZone() {
         server.register(zoned("a", "z1"), topics(1, "orders"), 1);
         String plain = revision(new RouteQuery("orders", true, null));
 
@@ -84,7 +84,7 @@ class AnswersTest {
     }
 
     @Test
-    void whoHoldsTheCurrentRevisionIsToldSoWithoutABody() {
+    void currentRevisionGetsUnchangedWithoutABody() {
         server.register(a, topics(1, "orders"), 1);
         for (String topic : new String[] {"orders", "nobody"}) {
             RouteQuery query = new RouteQuery(topic, true, null);
@@ -100,7 +100,7 @@ class AnswersTest {
     }
 
     @Test
-    void whoHoldsTheCurrentRevisionCostsNoEncoding() {
+    void currentRevisionNeedsNoEncoding() {
         server.register(a, topics(1, "orders"), 1);
         RouteQuery query = new RouteQuery("orders", true, null);
         String held = revision(query);
@@ -118,7 +118,7 @@ class AnswersTest {
     }
 
     @Test
-    void aTopicThatLeavesAndReturnsNeverGoesByARevisionThatItHad() {
+    void recreatedTopicNeverReusesARevision() {
         Set<String> seen = new HashSet<>();
         assertThat(seen.add(revision("orders"))).isTrue();
         for (long connection = 1; connection < 5; connection++) {
@@ -130,7 +130,7 @@ class AnswersTest {
     }
 
     @Test
-    void onlyTheTopicsThatASlaveStandsInForAreNewsWhenThatIsTurnedOn() {
+    void enablingActingMasterRevisesOnlyAffectedTopics() {
         server.register(slave("a", 1), topics(1, "orders"), 1);
         server.register(master("b"), topics(1, "bills"), 2);
         String orders = revision("orders");
@@ -176,7 +176,7 @@ class AnswersTest {
     }
 
     @Test
-    void waitingForServiceWithholdsAnswersForItsTimeOnly() {
+    void serviceWaitWithholdsResponsesOnlyForItsDuration() {
         RoutesFixture waiting = new RoutesFixture(new RouteSettings(
                 false,
                 false,
@@ -193,7 +193,7 @@ class AnswersTest {
     }
 
     @Test
-    void keptAnswersAreCountedInBytesAndBounded() {
+    void responseCacheIsBoundedInBytes() {
         RoutesFixture routes = new RoutesFixture();
         assertThat(routes.routes.keptAnswerBytes()).isZero();
         routes.register(master("a"), topics(1, "orders"), 1);
@@ -215,7 +215,7 @@ class AnswersTest {
     }
 
     @Test
-    void listsComeFromWhatIsPublished() {
+    void listsComeFromThePublishedState() {
         server.register(a, with(topics(1, "orders"), flagged("u", 1)), 1);
         server.register(broker("c2", "b", 0, "b:1", true), with(with(topics(1), flagged("s", 2)), flagged("u", 2)), 2);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Events act on the registration that they belong to and on no other. */
+/** An event affects only the registration that it belongs to. */
 class BelongingTest {
     private final RoutesFixture server = new RoutesFixture();
     private final RegistrationHeader a = master("a");
@@ -109,7 +109,7 @@ class BelongingTest {
     }
 
     @Test
-    void silentBrokerIsEvictedAtItsDeadlineAndItsConnectionClosed() {
+    void inactiveBrokerIsEvictedAtItsDeadlineAndDisconnected() {
         server.register(a, topics(1, "orders"), 1);
 
         server.pass(Duration.ofSeconds(119));
@@ -147,7 +147,7 @@ class BelongingTest {
     }
 
     @Test
-    void connectionSharedWithALiveBrokerIsNotClosedForASilentOne() {
+    void connectionSharedWithALiveBrokerStaysOpenAfterAnEviction() {
         server.register(a, topics(1, "orders"), 1);
         server.register(master("b"), topics(1, "orders"), 1);
 
@@ -161,7 +161,7 @@ class BelongingTest {
     }
 
     @Test
-    void ownPauseLongerThanTheDeadlineEvictsNobody() {
+    void serverPauseLongerThanTheTimeoutEvictsNoBroker() {
         server.register(a, topics(1, "orders"), 1);
         server.pass(Duration.ofSeconds(10));
 
@@ -174,7 +174,7 @@ class BelongingTest {
     }
 
     @Test
-    void jumpOfTheWallClockEvictsNobody() {
+    void wallClockJumpEvictsNoBroker() {
         server.register(a, topics(1, "orders"), 1);
         server.pass(Duration.ofSeconds(1));
         server.clock.jumpWallTo(9_000_000_000_000L);
@@ -184,27 +184,27 @@ class BelongingTest {
     }
 
     @Test
-    void smallerIdIsToldToTheOthersWhenAskedFor() {
-        RoutesFixture telling = new RoutesFixture(new RouteSettings(
+    void minBrokerIdChangeNotifiesTheOthersWhenEnabled() {
+        RoutesFixture notifying = new RoutesFixture(new RouteSettings(
                 false,
                 true,
                 Map.of(),
                 Duration.ZERO,
                 RouteSettings.DEFAULT.defaultTimeout(),
                 Liveness.DEADLINES_ALONE));
-        telling.register(slave("a", 1), topics(1, "orders"), 1);
-        telling.register(slave("a", 2), topics(1, "orders"), 2);
-        assertThat(telling.news).isEmpty();
+        notifying.register(slave("a", 1), topics(1, "orders"), 1);
+        notifying.register(slave("a", 2), topics(1, "orders"), 2);
+        assertThat(notifying.notifications).isEmpty();
 
-        telling.register(a, topics(1, "orders"), 3);
-        assertThat(telling.news.remove(0))
+        notifying.register(a, topics(1, "orders"), 3);
+        assertThat(notifying.notifications.remove(0))
                 .isEqualTo(new MinBrokerIdChange(List.of("a-1:10911", "a-2:10911"), 0, "a:10911", null, "ha-a:10911"));
 
-        telling.close(3);
-        assertThat(telling.news.remove(0))
+        notifying.close(3);
+        assertThat(notifying.notifications.remove(0))
                 .isEqualTo(new MinBrokerIdChange(List.of("a-1:10911", "a-2:10911"), 1, "a-1:10911", "a:10911", null));
-        telling.close(2);
-        assertThat(telling.news).isEmpty();
-        assertThat(server.news).isEmpty();
+        notifying.close(2);
+        assertThat(notifying.notifications).isEmpty();
+        assertThat(server.notifications).isEmpty();
     }
 }

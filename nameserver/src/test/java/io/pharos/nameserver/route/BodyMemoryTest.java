@@ -21,8 +21,8 @@ class BodyMemoryTest {
     private final RegistrationDecoder decoder = new RegistrationDecoder(new RunPool()::share);
 
     @Test
-    void whatTwoBodiesShareCountsOnce() {
-        BodyMemory memory = new BodyMemory(Long.MAX_VALUE);
+    void sharedTopicRunsCountOnce() {
+        BodyCacheQuota memory = new BodyCacheQuota(Long.MAX_VALUE);
         KnownBody one = body(1, 8);
         KnownBody same = body(2, 8);
         List<KnownBody> first = memory.remember(List.of(), one);
@@ -40,7 +40,7 @@ class BodyMemoryTest {
     @Test
     void aBodyBeyondTheBoundIsNotKept() {
         KnownBody body = body(1, 8);
-        BodyMemory memory = new BodyMemory(taken(body));
+        BodyCacheQuota memory = new BodyCacheQuota(taken(body));
         List<KnownBody> kept = memory.remember(List.of(), body);
         assertThat(kept).containsExactly(body);
         long held = memory.held();

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A broker process with a topic table of its own, which says of it what a stock broker says. */
+/** A simulated broker with its own topic table, which it registers like an Apache RocketMQ broker. */
 final class BrokerActor {
     private static final int CHOICES = 8;
 
@@ -35,7 +35,7 @@ final class BrokerActor {
     private WireBody.Form form = WireBody.Form.PLAIN;
     private long stateVersion;
     private long counter = 1;
-    private long toldCounter;
+    private long registeredCounter;
     private long stamp;
 
     BrokerActor(RouteWorld world, String cluster, String name, long id, String address, @Nullable Boolean acting) {
@@ -49,7 +49,7 @@ final class BrokerActor {
         table.put("t0", RoutesFixture.topic("t0", 4, 6));
     }
 
-    BrokerIdentity who() {
+    BrokerIdentity identity() {
         return new BrokerIdentity(cluster, name, id, address);
     }
 
@@ -67,18 +67,18 @@ final class BrokerActor {
     }
 
     void registerWhole(long connection) {
-        toldCounter = counter;
+        registeredCounter = counter;
         send(all(), mappings, true, connection);
     }
 
-    /** Pieces one after the other; some are refused, or lost together with the connection. */
+    /** Sends the pieces in order. Some are rejected, or lost together with the connection. */
     void registerSplit(int size, int seed, long connection) {
         Random random = new Random(seed);
         List<TopicConfig> all = new ArrayList<>(all());
         Collections.shuffle(all, new Random(size));
         boolean versionPerPiece = random.nextInt(3) == 0;
         int lostAfter = random.nextInt(4) == 0 ? random.nextInt(all.size()) : all.size();
-        toldCounter = counter;
+        registeredCounter = counter;
         for (int from = 0; from < all.size(); from += size) {
             if (from > lostAfter) {
                 connections.remove(connection);
@@ -104,7 +104,7 @@ final class BrokerActor {
         table.put(topic.name(), topic);
         counter += how % CHOICES == 7 ? 0 : 1;
         QueueMapping mapping = mappings.get(topic.name());
-        boolean plain = counter > toldCounter;
+        boolean plain = counter > registeredCounter;
         send(List.of(topic), mapping == null ? Map.of() : Map.of(topic.name(), mapping), plain, connection);
     }
 
@@ -117,7 +117,7 @@ final class BrokerActor {
     }
 
     void heartbeat(long connection) {
-        world.heartbeat(who(), connection);
+        world.heartbeat(identity(), connection);
     }
 
     void change(int which, int how) {
@@ -143,7 +143,7 @@ final class BrokerActor {
         }
     }
 
-    /** It comes back with another role, name or cluster. */
+    /** Changes the broker's role, name or cluster. */
     void become(int what, int how) {
         switch (what % 6) {
             case 0 -> name = List.of("a", "b", "d").get(how % 3);
@@ -205,7 +205,7 @@ final class BrokerActor {
 
     private RegistrationHeader header() {
         return new RegistrationHeader(
-                who(), "ha-" + address, zone, timeoutMillis, acting, WireBody.FORMS.indexOf(form));
+                identity(), "ha-" + address, zone, timeoutMillis, acting, WireBody.FORMS.indexOf(form));
     }
 
     private static String pick(int which) {

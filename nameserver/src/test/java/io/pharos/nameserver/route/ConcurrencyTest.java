@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What other threads do while the writer works: whoever was told that it lives, lives. */
+/** Tests other threads concurrently with the route writer. A broker whose heartbeat is accepted must stay alive. */
 class ConcurrencyTest {
     private static final RegistrationHeader A = master("a");
     private static final Registration BODY = topics(1, "orders");
 
     @Test
-    void touchEitherComesBeforeTheEndOrSaysThatItIsOver() {
+    void touchSucceedsOnlyBeforeTheRegistrationEnds() {
         for (int round = 0; round < 5_000; round++) {
             LiveBroker broker = new LiveBroker(
                     A.identity(),
@@ -29,7 +29,7 @@ class ConcurrencyTest {
                     new LiveBroker.Applied(A, BODY.dataVersion(), 50, List.of()),
                     new RemovalRule());
             CompletableFuture<Boolean> touched = CompletableFuture.supplyAsync(() -> broker.touch(1, 100));
-            boolean ended = broker.endIfSilent(100);
+            boolean ended = broker.endIfExpired(100);
 
             assertThat(touched.join()).isNotEqualTo(ended);
             assertThat(broker.hasEnded()).isEqualTo(ended);
@@ -71,8 +71,8 @@ class ConcurrencyTest {
         for (int round = 0; round < 100_000; round++) {
             view.put("orders", group, queue, null);
             view.put("bills", group, queue, null);
-            view.remove("bills", "a", Leave.DELETED, 0);
-            view.remove("orders", "a", Leave.DELETED, 0);
+            view.remove("bills", "a", RemovalReason.DELETED, 0);
+            view.remove("orders", "a", RemovalReason.DELETED, 0);
         }
         stop.set(true);
         reader.join();
@@ -97,7 +97,7 @@ class ConcurrencyTest {
             RoutesFixture.get(server.routes.fence(Fences.NONE));
             server.register(slave, topics(1), 2 + round);
             server.clock.advance(Duration.ofSeconds(1));
-            // The reader's heartbeats may be late: a round is a second of this clock and microseconds of its own.
+            // The reader's heartbeats may be late: a round advances this clock by a second but takes only microseconds.
             server.routes.heartbeat("c1", "a:10911", 1);
             server.scan();
             server.close(2 + round);

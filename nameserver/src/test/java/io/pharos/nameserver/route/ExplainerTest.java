@@ -30,7 +30,7 @@ class ExplainerTest {
     private List<FenceKey> fenced = List.of();
 
     @Test
-    void aBrokerIsShownWithItsSignsOfLifeAndItsConnection() {
+    void brokerIsShownWithItsLivenessAndConnection() {
         server.register(master("a"), topics(1, "orders"), 7);
         server.register(slave("a", 1), topics(1, "orders"), 8);
         server.clock.advance(Duration.ofSeconds(5));
@@ -53,7 +53,7 @@ class ExplainerTest {
     }
 
     @Test
-    void eachFenceIsNamedAndTakesTheRightToWrite() {
+    void eachFenceIsNamedAndRemovesWritePermission() {
         server.register(master("a"), topics(1, "orders"), 1);
         server.register(master("b"), topics(1, "orders"), 2);
         fence(FENCE_OF_A);
@@ -77,7 +77,7 @@ class ExplainerTest {
     }
 
     @Test
-    void aLostMasterAndWhoStandsInAreShown() {
+    void lostMasterAndActingMasterAreShown() {
         configure(new RouteSettings(
                 true, false, Map.of(), Duration.ZERO, Duration.ofMinutes(2), Liveness.DEADLINES_ALONE));
         server.register(master("a"), topics(1, "orders"), 1);
@@ -105,7 +105,7 @@ class ExplainerTest {
     }
 
     @Test
-    void whatWasRegisteredWithoutWritesOrQueuesIsToldApart() {
+    void distinguishesReadOnlyRegistrationsFromMissingQueues() {
         server.register(master("a"), with(topics(1), topic("orders", 4, 4)), 1);
         server.register(master("b"), with(topics(1), topic("orders", 0, 6)), 2);
 
@@ -139,7 +139,7 @@ class ExplainerTest {
     }
 
     @Test
-    void whereATopicWasIsRememberedBesideWhereItIs() {
+    void formerBrokersOfATopicAreListed() {
         server.register(master("a"), topics(1, "orders"), 1);
         server.register(master("b"), topics(1, "orders"), 2);
         server.close(2);
@@ -166,13 +166,13 @@ class ExplainerTest {
     }
 
     @Test
-    void aSilentMasterIsShown() {
+    void unresponsiveMasterIsShown() {
         Liveness probing = new Liveness(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofMinutes(10));
         configure(new RouteSettings(false, false, Map.of(), Duration.ZERO, Duration.ofMinutes(2), probing));
         server.scan();
         server.register(master("a"), topics(1, "orders"), 1);
         server.pass(Duration.ofSeconds(1));
-        server.answer(1);
+        server.respond(1);
         server.pass(Duration.ofSeconds(10));
 
         RouteExplanation.Broker broker = brokerOf("a");
@@ -182,7 +182,7 @@ class ExplainerTest {
     }
 
     @Test
-    void aServerThatWaitsSaysSo() {
+    void serviceWaitIsReported() {
         configure(new RouteSettings(
                 false, false, Map.of(), Duration.ofSeconds(45), Duration.ofMinutes(2), Liveness.DEADLINES_ALONE));
         server.register(master("a"), topics(1, "orders"), 1);
@@ -221,7 +221,7 @@ class ExplainerTest {
     }
 
     @Test
-    void theAnswerIsBoundedAndNamesTroubleFirst() {
+    void explanationIsBoundedAndListsProblemsFirst() {
         int many = 250;
         for (int i = 0; i < many; i++) {
             server.register(master("b" + i), topics(1, "orders"), i + 1);
@@ -276,10 +276,10 @@ class ExplainerTest {
         return explain(new ExplainRoute(topic, null, null));
     }
 
-    private RouteExplanation explain(ExplainRoute question) {
-        RouteExplanation explained = server.routes.explain(question, ExplainedAnswer.sources(fenced));
+    private RouteExplanation explain(ExplainRoute request) {
+        RouteExplanation explained = server.routes.explain(request, ExplanationCheck.sources(fenced));
         int code = server.routes
-                .route(new RouteQuery(question.topic(), true, question.zone()))
+                .route(new RouteQuery(request.topic(), true, request.zone()))
                 .code();
         assertThat(explained.outcome().code()).isEqualTo(code);
         return explained;

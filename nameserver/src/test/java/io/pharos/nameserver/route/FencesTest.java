@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What fences do to routes. */
+/** Tests the effect of fences on routes. */
 class FencesTest {
     private static final FenceKey BROKER = FenceKey.broker("c1", "a");
 
@@ -23,7 +23,7 @@ class FencesTest {
     private final RegistrationHeader a = master("a");
 
     @Test
-    void aFenceIsAnOverlayAndLiftingItGivesBackWhatIsRegistered() {
+    void liftingAFenceRestoresTheRegisteredPermissions() {
         Registration registered = with(with(topics(1, "six"), topic("seven", 4, 7)), topic("four", 4, 4));
         server.register(a, registered, 1);
 
@@ -40,7 +40,7 @@ class FencesTest {
     }
 
     @Test
-    void itHoldsThroughAChangedTopicAReconnectAndTheGroupsAbsence() {
+    void fenceSurvivesTopicChangesReconnectsAndGroupRemoval() {
         server.register(a, topics(1, "orders", "bills"), 1);
         fence(BROKER);
 
@@ -59,7 +59,7 @@ class FencesTest {
     }
 
     @Test
-    void oneThatIsLiftedWhileTheBrokerIsAwayIsGoneWhenItComesBack() {
+    void fenceLiftedWhileTheBrokerIsOfflineStaysLifted() {
         server.register(a, topics(1, "orders"), 1);
         fence(BROKER);
         server.close(1);
@@ -71,7 +71,7 @@ class FencesTest {
     }
 
     @Test
-    void itIsTheClustersBrokerAndNoOther() {
+    void fenceMatchesBothClusterAndBrokerName() {
         server.register(a, topics(1, "orders"), 1);
 
         fence(FenceKey.broker("c2", "a"), FenceKey.broker("c1", "b"), new FenceKey("orders", "c2", "a"));
@@ -131,7 +131,7 @@ class FencesTest {
     }
 
     @Test
-    void onlyWhatAFenceBearsOnGetsANewRevision() {
+    void onlyAffectedTopicsGetANewRevision() {
         server.register(a, topics(1, "orders", "bills"), 1);
         String orders = revision("orders");
         String bills = revision("bills");

@@ -21,9 +21,9 @@ import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated clusters over random schedules: brokers freeze, are cut off, die and come back; this server's process stops
- * for a while; its clock jumps. Brokers register every 30 s and answer questions at once, as stock ones do; some ask for
- * the cluster every five seconds, as those of 5.5.0 do.
+ * Simulates clusters with random schedules: brokers freeze, are partitioned, die and return; this server pauses; its
+ * clock jumps. Like Apache RocketMQ brokers, they register every 30 s and respond to probes immediately. Some request
+ * the cluster info every five seconds, like 5.5.0.
  */
 @Tag(Tags.SCALED)
 class LivenessSimulationTest {
@@ -32,14 +32,14 @@ class LivenessSimulationTest {
     private static final int HEARTBEAT = steps(30);
     private static final int CHATTER = steps(5);
     private static final int SUSPECT = steps(10);
-    /** A freeze that is shorter than this never makes a suspect: from the question to the suspicion, less one scan. */
+    /** A shorter freeze never makes a broker suspect: the probe timeout minus one scan. */
     private static final int HARMLESS = steps(4);
 
     private static final Liveness PROBING =
             new Liveness(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofDays(1));
 
     @Property(tries = 500)
-    void whoLivesIsBackWithinAHeartbeatWhoIsSilentIsSuspectAndManyAreNeverEvicted(
+    void liveBrokersRecoverUnresponsiveOnesAreSuspectAndMassFailuresEvictNone(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 12) int brokers) {
         World world = new World(seed, brokers, steps(3));
         for (int step = 0; step < steps(240); step++) {
@@ -48,7 +48,7 @@ class LivenessSimulationTest {
     }
 
     @Property(tries = 500)
-    void whatIsShorterThanTheTimeForAnAnswerMakesNobodySuspect(
+    void faultsShorterThanTheProbeTimeoutCauseNoSuspicion(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 12) int brokers) {
         World world = new World(seed, brokers, 0);
         for (int step = 0; step < steps(240); step++) {
@@ -69,7 +69,7 @@ class LivenessSimulationTest {
         DEAD
     }
 
-    /** What has arrived at this server's host and waits to be read. */
+    /** An event that has arrived at this server's host but has not been read yet. */
     private record Arrival(World.Broker from, long connection, Kind kind) {
         enum Kind {
             REGISTRATION,
@@ -94,10 +94,10 @@ class LivenessSimulationTest {
         private int disturbed = -HEARTBEAT;
         private int distrustedUntil = -HEARTBEAT;
 
-        /** When the last scan began: whom it evicts was one of those that the silent are a share of. */
-        private boolean manyWereSilent;
+        /** Measured when the last scan began, because the brokers that it evicts count toward the total. */
+        private boolean manyWereUnresponsive;
 
-        /** With no troubles, whatever happens to a broker is over before its silence means anything. */
+        /** With {@code troubles} at zero, every fault ends before it can be detected. */
         World(long seed, int count, int troubles) {
             this.random = new Random(seed);
             this.troubles = troubles;
@@ -129,12 +129,12 @@ class LivenessSimulationTest {
                 server.closed.forEach(this::forget);
                 server.closed.clear();
             }
-            List<Long> asked = List.copyOf(server.asked);
-            server.asked.clear();
-            for (long connection : asked) {
+            List<Long> probed = List.copyOf(server.probed);
+            server.probed.clear();
+            for (long connection : probed) {
                 Broker broker = byConnection.get(connection);
                 if (broker != null) {
-                    broker.isAsked(connection);
+                    broker.onProbe(connection);
                 }
             }
             checkTrust();
@@ -142,7 +142,7 @@ class LivenessSimulationTest {
         }
 
         private void scan() {
-            manyWereSilent = manyAreSilent(SUSPECT + 2 * SCAN_STEPS);
+            manyWereUnresponsive = manyAreUnresponsive(SUSPECT + 2 * SCAN_STEPS);
             get(server.routes.scan(STEP.multipliedBy(SCAN_STEPS)));
         }
 
@@ -191,10 +191,10 @@ class LivenessSimulationTest {
                         from.registeredOver = connection;
                     }
                     case ANSWER -> {
-                        server.answer(connection);
-                        from.answeredOver = connection;
+                        server.respond(connection);
+                        from.respondedOver = connection;
                     }
-                    case QUESTION -> server.hear(connection);
+                    case QUESTION -> server.receive(connection);
                     case CLOSED -> {
                         server.close(connection);
                         byConnection.remove(connection);
@@ -215,7 +215,7 @@ class LivenessSimulationTest {
             }
         }
 
-        /** Distrust needs a reason. */
+        /** The server may assume that it is isolated only when many brokers are unresponsive. */
         private void checkTrust() {
             if (!server.routes.distrustsItself()) {
                 return;
@@ -224,12 +224,12 @@ class LivenessSimulationTest {
             long known = brokers.stream()
                     .filter(each -> server.routes.group(each.name) != null)
                     .count();
-            long silent = brokers.stream()
+            long unresponsive = brokers.stream()
                     .filter(each -> each.state != State.LIVE || now - each.since <= HEARTBEAT + SCAN_STEPS)
                     .count();
             if (now - disturbed > HEARTBEAT) {
-                assertThat(silent >= 3 && silent * 3 > known)
-                        .as("distrust with %d of %d silent at step %d", silent, known, now)
+                assertThat(unresponsive >= 3 && unresponsive * 3 > known)
+                        .as("distrust with %d of %d silent at step %d", unresponsive, known, now)
                         .isTrue();
             }
         }
@@ -244,9 +244,9 @@ class LivenessSimulationTest {
                         .as("%s lives since step %d of %d", broker.name, broker.since, now)
                         .isTrue();
             }
-            boolean heardOf = broker.registeredOver == broker.connection && broker.answeredOver == broker.connection;
+            boolean monitored = broker.registeredOver == broker.connection && broker.respondedOver == broker.connection;
             if (broker.state == State.FROZEN
-                    && heardOf
+                    && monitored
                     && Math.min(inState, now - distrustedUntil) > SUSPECT + 2 * SCAN_STEPS
                     && calm) {
                 assertThat(writable)
@@ -255,24 +255,24 @@ class LivenessSimulationTest {
             }
             boolean gone = group == null;
             if (gone && !broker.gone && broker.state != State.DEAD && broker.state != State.LIVE) {
-                assertThat(manyWereSilent && calm)
+                assertThat(manyWereUnresponsive && calm)
                         .as("%s was evicted at step %d with many others silent", broker.name, now)
                         .isFalse();
             }
             broker.gone = gone;
         }
 
-        /** Whether more than a third, and three or more, of those that are known say nothing for a time. */
-        private boolean manyAreSilent(int time) {
+        /** Whether at least three, and more than a third, of the known brokers have been unresponsive for this time. */
+        private boolean manyAreUnresponsive(int time) {
             long known = brokers.stream()
                     .filter(each -> server.routes.group(each.name) != null)
                     .count();
-            long silent = brokers.stream()
+            long unresponsive = brokers.stream()
                     .filter(each -> server.routes.group(each.name) != null)
                     .filter(each -> each.state == State.FROZEN || each.state == State.CUT)
-                    .filter(each -> each.answeredOver == each.registeredOver && now - each.since > time)
+                    .filter(each -> each.respondedOver == each.registeredOver && now - each.since > time)
                     .count();
-            return silent >= 3 && silent * 3 > known;
+            return unresponsive >= 3 && unresponsive * 3 > known;
         }
 
         /** One broker, and the network between it and this server. */
@@ -287,7 +287,7 @@ class LivenessSimulationTest {
             private int lostAt = Integer.MAX_VALUE;
             private long connection;
             private long registeredOver;
-            private long answeredOver;
+            private long respondedOver;
             private boolean gone;
             private @Nullable Arrival owed;
 
@@ -326,7 +326,7 @@ class LivenessSimulationTest {
                 arrivals.add(new Arrival(this, connection, kind));
             }
 
-            void isAsked(long over) {
+            void onProbe(long over) {
                 owed = new Arrival(this, over, Arrival.Kind.ANSWER);
             }
 

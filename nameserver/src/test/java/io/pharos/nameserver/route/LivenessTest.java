@@ -11,44 +11,45 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What silence does to brokers, second by second. */
+/** Tests broker failure detection, second by second. */
 class LivenessTest {
-    private static final Duration DISBELIEF = Duration.ofMinutes(10);
-    private static final Liveness PROBING = new Liveness(Duration.ofSeconds(5), Duration.ofSeconds(10), DISBELIEF);
+    private static final Duration ISOLATION_LIMIT = Duration.ofMinutes(10);
+    private static final Liveness PROBING =
+            new Liveness(Duration.ofSeconds(5), Duration.ofSeconds(10), ISOLATION_LIMIT);
 
     private final RoutesFixture server =
             new RoutesFixture(new RouteSettings(false, false, Map.of(), Duration.ZERO, Duration.ofMinutes(2), PROBING));
     private final RegistrationHeader a = master("a");
 
     @Test
-    void aNewBrokerIsAskedSoonAndASilentOneOnce() {
+    void newBrokerIsProbedEarlyAndThenOncePerIdlePeriod() {
         server.register(a, topics(1, "orders"), 1);
-        assertThat(server.asked).isEmpty();
+        assertThat(server.probed).isEmpty();
         pass(1);
-        assertThat(server.asked).containsExactly(1L);
-        server.answer(1);
+        assertThat(server.probed).containsExactly(1L);
+        server.respond(1);
 
         pass(4);
-        assertThat(server.asked).hasSize(1);
+        assertThat(server.probed).hasSize(1);
         pass(1);
-        assertThat(server.asked).hasSize(2);
+        assertThat(server.probed).hasSize(2);
         pass(20);
-        assertThat(server.asked).hasSize(2);
+        assertThat(server.probed).hasSize(2);
     }
 
     @Test
-    void oneThatIsHeardAllTheTimeIsAskedOnceInAll() {
-        answersOnce(a, 1);
+    void activeBrokerIsProbedOnlyOnce() {
+        respondsOnce(a, 1);
         for (int second = 0; second < 60; second++) {
-            server.hear(1);
+            server.receive(1);
             pass(1);
         }
-        assertThat(server.asked).hasSize(1);
+        assertThat(server.probed).hasSize(1);
     }
 
     @Test
-    void whoUsedToAnswerAndDoesNotLosesTheWriteBitUntilItIsHeard() {
-        answersOnce(a, 1);
+    void unresponsiveBrokerIsReadOnlyUntilItResponds() {
+        respondsOnce(a, 1);
         String before = revision();
 
         pass(9);
@@ -58,23 +59,23 @@ class LivenessTest {
         assertThat(server.routes.suspectBrokerCount()).isOne();
         assertThat(revision()).isNotEqualTo(before);
 
-        server.answer(1);
+        server.respond(1);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
         assertThat(server.routes.suspectBrokerCount()).isZero();
     }
 
     @Test
-    void anythingThatIsHeardClearsASuspectAtTheNextScan() {
-        answersOnce(a, 1);
+    void anyReceivedDataClearsSuspicionAtTheNextScan() {
+        respondsOnce(a, 1);
         pass(15);
-        server.hear(1);
+        server.receive(1);
         pass(1);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
     }
 
     @Test
     void aRegistrationOfASuspectClearsItAtOnce() {
-        answersOnce(a, 1);
+        respondsOnce(a, 1);
         pass(15);
         server.register(a, topics(2, "orders", "more"), 1);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
@@ -83,7 +84,7 @@ class LivenessTest {
     }
 
     @Test
-    void whoNeverAnsweredIsBelievedUntilItsDeadline() {
+    void brokerThatNeverRespondedStaysWritableUntilItsDeadline() {
         server.register(a, topics(1, "orders"), 1);
         pass(119);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
@@ -93,18 +94,18 @@ class LivenessTest {
     }
 
     @Test
-    void whoSpeaksInsteadOfAnsweringIsNotSuspectForItsSilence() {
-        answersOnce(a, 1);
+    void activeBrokerThatIgnoresProbesIsNotSuspect() {
+        respondsOnce(a, 1);
         pass(6);
         server.register(a, topics(1, "orders"), 1);
         pass(29);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
-        assertThat(server.asked).hasSize(3);
+        assertThat(server.probed).hasSize(3);
     }
 
     @Test
     void aSuspectIsEvictedAtItsDeadlineAndNotBefore() {
-        answersOnce(a, 1);
+        respondsOnce(a, 1);
         pass(118);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/4");
         pass(1);
@@ -112,11 +113,11 @@ class LivenessTest {
     }
 
     @Test
-    void aSilentSlaveTakesNothingFromItsGroup() {
+    void unresponsiveSlaveKeepsItsGroupWritable() {
         server.register(a, topics(1, "orders"), 1);
-        answersOnce(slave("a", 1), 2);
+        respondsOnce(slave("a", 1), 2);
         for (int second = 0; second < 20; second++) {
-            server.hear(1);
+            server.receive(1);
             pass(1);
         }
         assertThat(server.routes.suspectBrokerCount()).isOne();
@@ -125,7 +126,7 @@ class LivenessTest {
 
     @Test
     void aNewMasterOfASuspectGroupIsWrittenTo() {
-        answersOnce(a, 1);
+        respondsOnce(a, 1);
         pass(15);
         server.register(RoutesFixture.broker("c1", "a", 0, "a2:10911", true), topics(2, "orders"), 2);
         assertThat(server.route("orders")).isEqualTo("a{0=a2:10911} 4/6");
@@ -134,9 +135,9 @@ class LivenessTest {
     @Test
     void aSuspectMasterThatLeavesLeavesNoSuspicionBehind() {
         server.register(slave("a", 1), topics(1, "orders"), 2);
-        answersOnce(a, 1);
+        respondsOnce(a, 1);
         for (int second = 0; second < 15; second++) {
-            server.hear(2);
+            server.receive(2);
             pass(1);
         }
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911, 1=a-1:10911} 4/4");
@@ -146,30 +147,30 @@ class LivenessTest {
     }
 
     @Test
-    void fencesAndSuspicionTakeTheSameBitAndGiveItBackTogether() {
-        answersOnce(a, 1);
+    void groupIsWritableOnlyWithoutFenceAndSuspicion() {
+        respondsOnce(a, 1);
         get(server.routes.fence(RoutesFixture.fences(FenceKey.broker("c1", "a"))));
         pass(15);
-        server.answer(1);
+        server.respond(1);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/4");
         pass(15);
         get(server.routes.fence(Fences.NONE));
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/4");
-        server.answer(1);
+        server.respond(1);
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911} 4/6");
     }
 
     @Test
     void twoOfTwoMayBeSuspectTogether() {
-        answersOnce(a, 1);
-        answersOnce(master("b"), 2);
+        respondsOnce(a, 1);
+        respondsOnce(master("b"), 2);
         pass(11);
         assertThat(server.routes.suspectBrokerCount()).isEqualTo(2);
         assertThat(server.routes.distrustsItself()).isFalse();
     }
 
     @Test
-    void whenMoreThanAThirdFallSilentTogetherNobodyIsSuspectAndNobodyGoes() {
+    void overAThirdUnresponsiveCountsAsIsolation() {
         cluster(9);
         silence(4, Duration.ofMinutes(5));
         assertThat(server.routes.distrustsItself()).isTrue();
@@ -179,7 +180,7 @@ class LivenessTest {
     }
 
     @Test
-    void aThirdIsNotMany() {
+    void exactlyAThirdUnresponsiveIsNotIsolation() {
         cluster(9);
         silence(3, Duration.ofSeconds(30));
         assertThat(server.routes.distrustsItself()).isFalse();
@@ -187,23 +188,23 @@ class LivenessTest {
     }
 
     @Test
-    void manyBrokersOverOneSilentConnectionAreOneSilentPeer() {
+    void brokersOnOneConnectionCountAsOnePeer() {
         cluster(9);
         for (int madeUp = 0; madeUp < 9; madeUp++) {
             server.register(master("x" + madeUp), topics(1, "x"), 10);
         }
         silence(1, Duration.ofMinutes(1));
-        server.answer(10);
+        server.respond(10);
         silence(1, Duration.ofSeconds(30));
         assertThat(server.routes.distrustsItself()).isFalse();
         assertThat(server.route("orders")).contains("b1{0=b1:10911} 4/4");
     }
 
     @Test
-    void whenTheyAreHeardAgainSilenceIsCountedAnew() {
+    void idleTimeRestartsAfterIsolationEnds() {
         cluster(9);
         silence(4, Duration.ofMinutes(5));
-        server.answer(4);
+        server.respond(4);
         pass(1);
         assertThat(server.routes.brokerCount()).isEqualTo(9);
         assertThat(server.routes.distrustsItself()).isFalse();
@@ -215,9 +216,9 @@ class LivenessTest {
     }
 
     @Test
-    void theSilenceOfManyIsBelievedWhenOthersAreHeardForLong() {
+    void massFailureIsAcceptedWhenOthersKeepResponding() {
         cluster(9);
-        silence(4, DISBELIEF.plusSeconds(15));
+        silence(4, ISOLATION_LIMIT.plusSeconds(15));
         assertThat(server.routes.distrustsItself()).isFalse();
         assertThat(server.routes.suspectBrokerCount()).isEqualTo(4);
         silence(4, Duration.ofMinutes(2));
@@ -225,7 +226,7 @@ class LivenessTest {
     }
 
     @Test
-    void theSilenceOfAllIsNeverBelieved() {
+    void failureOfAllBrokersIsNeverAccepted() {
         cluster(9);
         silence(9, Duration.ofHours(1));
         assertThat(server.routes.distrustsItself()).isTrue();
@@ -233,8 +234,8 @@ class LivenessTest {
     }
 
     @Test
-    void timeThatThisServerSleptThroughIsNoSilence() {
-        answersOnce(a, 1);
+    void serverPauseDoesNotCountAsIdleTime() {
+        respondsOnce(a, 1);
         pass(8);
         server.clock.advance(Duration.ofMinutes(5));
         server.scan();
@@ -245,13 +246,13 @@ class LivenessTest {
     }
 
     @Test
-    void whoHangsUpWhenAskedIsNotAskedForEver() {
+    void probesStopForABrokerThatDisconnectsOnThem() {
         for (long connection : new long[] {1, 2, 3, 4}) {
             server.register(a, topics(1, "orders"), connection);
             pass(5);
             server.close(connection);
         }
-        assertThat(server.asked).containsExactly(1L, 2L);
+        assertThat(server.probed).containsExactly(1L, 2L);
     }
 
     @Test
@@ -277,7 +278,7 @@ class LivenessTest {
     }
 
     @Test
-    void theLossOfManyConnectionsAtOnceTakesNobodyOut() {
+    void losingManyConnectionsAtOnceEvictsNoBroker() {
         cluster(9);
         for (long connection : new long[] {1, 2, 3, 4, 5, 6, 7, 8, 9}) {
             lose(connection);
@@ -301,18 +302,18 @@ class LivenessTest {
         }
         pass(1);
         for (int broker = 1; broker <= brokers; broker++) {
-            server.answer(broker);
+            server.respond(broker);
         }
     }
 
-    /** The first brokers of a cluster of nine say nothing, the others answer when asked. */
+    /** The first brokers of a cluster of nine are unresponsive; the others respond to probes. */
     private void silence(int brokers, Duration time) {
         for (long second = 0; second < time.toSeconds(); second++) {
-            server.asked.clear();
+            server.probed.clear();
             pass(1);
-            for (long connection : server.asked) {
+            for (long connection : server.probed) {
                 if (connection > brokers && connection <= 9) {
-                    server.answer(connection);
+                    server.respond(connection);
                 }
             }
             if (second % 30 == 29) {
@@ -323,10 +324,10 @@ class LivenessTest {
         }
     }
 
-    private void answersOnce(RegistrationHeader broker, long connection) {
+    private void respondsOnce(RegistrationHeader broker, long connection) {
         server.register(broker, topics(1, "orders"), connection);
         pass(1);
-        server.answer(connection);
+        server.respond(connection);
     }
 
     private void lose(long connection) {

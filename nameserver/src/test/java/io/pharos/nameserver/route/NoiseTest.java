@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever brokers repeat, the log stays short and says how much it leaves out. */
+/** Whatever brokers repeat, the log stays short and reports how many lines it suppressed. */
 class NoiseTest {
     private final RoutesFixture server = new RoutesFixture();
     private final RegistrationHeader a = master("a");
@@ -25,7 +25,7 @@ class NoiseTest {
     }
 
     @Test
-    void aClusterThatComesAndGoesAtOnceIsToldInFullAndOneThatDoesSoAllTheTimeIsNot() {
+    void burstOfBrokersIsLoggedInFullButChurnIsRateLimited() {
         comeAndGo(1, 300);
         assertThat(lines.of(
                         "broker registered cluster=[c1] broker=[a] id=[0] address=[a:10911] topics=[1] connection=["))
@@ -44,7 +44,7 @@ class NoiseTest {
     }
 
     @Test
-    void idsThatAreFoughtOverAreBoundedToo() {
+    void idTakeoverLogsAreRateLimited() {
         for (int i = 0; i < 2_000; i++) {
             server.register(
                     RoutesFixture.broker("c1", "a", 0, (i % 2 == 0 ? "x" : "y") + ":10911", true),
@@ -58,7 +58,7 @@ class NoiseTest {
     }
 
     @Test
-    void topicsThatLeaveAreToldAFewTimes() {
+    void topicRemovalLogsAreRateLimited() {
         String[] many = IntStream.range(0, 2_000).mapToObj(i -> "topic-" + i).toArray(String[]::new);
         server.register(a, whole(a, 1, many), 1);
         server.register(a, whole(a, 2), 1);
@@ -69,7 +69,7 @@ class NoiseTest {
     }
 
     @Test
-    void registrationsThatAreRefusedAreToldAFewTimes() {
+    void rejectedRegistrationLogsAreRateLimited() {
         server.register(a, topics(1, "orders"), 9);
         for (int i = 0; i < 500; i++) {
             assertThatThrownBy(() -> server.registerSlowly(a, topics(2, "orders"), 1))

@@ -23,7 +23,7 @@ class RegistrationRoomTest {
     private static final RegistrationHeader A = master("a");
     private static final RegistrationHeader B = master("b");
 
-    /** Room for 1 MB: some 3,900 topics of one broker. */
+    /** A quota of 1 MB, which holds about 3,900 topics of one broker. */
     private final RoutesFixture server =
             new RoutesFixture(RouteSettings.DEFAULT, new RouteMemory(1 << 20, 1 << 20, 1 << 20));
 
@@ -45,7 +45,7 @@ class RegistrationRoomTest {
     }
 
     @Test
-    void whatWouldTakeMoreThanThereIsRefusedAndChangesNothing() {
+    void registrationOverTheQuotaIsRejectedAndChangesNothing() {
         server.register(A, topics(1, names("a", 2_000)), 1);
         long taken = server.routes.registeredBytes();
 
@@ -61,7 +61,7 @@ class RegistrationRoomTest {
     }
 
     @Test
-    void aKnownBrokerThatIsRefusedKeepsWhatItHas() {
+    void knownBrokerKeepsItsRoutesWhenRejected() {
         server.register(A, topics(1, "orders"), 1);
         for (int minute = 0; minute < 5; minute++) {
             server.pass(Duration.ofMinutes(1));
@@ -72,19 +72,19 @@ class RegistrationRoomTest {
     }
 
     @Test
-    void whatIsThereAlreadyIsNeverRefused() {
+    void existingTopicsAreNeverRejected() {
         server.register(A, topics(1, names("a", 3_900)), 1);
         server.register(A, topics(2, names("a", 3_900)), 2);
         server.register(A, topics(3, names("a", 3_900)), 2);
 
-        // A slave beside its master brings none.
+        // A slave with a master registers no topics.
         server.register(slave("a", 1), topics(1, names("b", 500)), 3);
         assertThat(server.routes.topicCount()).isEqualTo(3_900);
     }
 
     /** As after a restart with a smaller heap. */
     @Test
-    void restoredRoutesAreTakenWhateverTheyTakeAndTheirBrokersComeBack() {
+    void restoredRoutesMayExceedTheQuotaAndTheirBrokersCanRegister() {
         String[] names = names("a", 6_000);
         Map<String, QueueData> queues = new HashMap<>();
         for (String name : names) {
@@ -103,7 +103,7 @@ class RegistrationRoomTest {
     }
 
     @Test
-    void staticMappingsAndTopicsAnnouncedApartCountToo() {
+    void staticMappingsAndSingleTopicRegistrationsCount() {
         String[] names = names("a", 2_500);
         server.register(A, topics(1, names), 1);
         assertThatThrownBy(() -> server.register(A, mapped(topics(1, names), "a", names), 1))

@@ -41,7 +41,7 @@ class RegistrationTest {
     }
 
     @Test
-    void aRegistrationIsASignOfLifeEvenWhenItIsRefused() {
+    void rejectedRegistrationStillExtendsTheDeadline() {
         server.register(a, topics(1, "orders"), 1);
         for (int minute = 0; minute < 5; minute++) {
             server.pass(Duration.ofMinutes(1));
@@ -203,7 +203,7 @@ class RegistrationTest {
     }
 
     @Test
-    void unfitNamesAndAddressesAreRefusedByName() {
+    void invalidNamesAndAddressesAreRejectedByName() {
         assertThatThrownBy(() -> server.register(broker("c/1", "a", 0, "a:1", true), topics(1, "orders"), 1))
                 .hasMessageContaining("clusterName [c/1]");
         assertThatThrownBy(() -> server.register(broker("c1", "a\nb", 0, "a:1", true), topics(1, "orders"), 1))
@@ -214,7 +214,7 @@ class RegistrationTest {
     }
 
     @Test
-    void topicsThatStockBrokersMakeOfNamesAreTakenThoughNobodyMayAskForThem() {
+    void acceptsTopicsThatApacheBrokersDeriveFromNames() {
         RegistrationHeader host = broker("my cluster", "host.example.com", 0, "a:1", true);
         server.register(host, whole(host, 1, "%RETRY%group+orders", "host.example.com_REPLY_TOPIC"), 1);
 
@@ -223,11 +223,11 @@ class RegistrationTest {
     }
 
     @Test
-    void slaveIsToldItsMasterAndBringsNoTopics() {
+    void slaveReceivesItsMasterAndRegistersNoTopics() {
         server.register(a, topics(1, "orders"), 1);
-        RegistrationResult told = server.register(slave("a", 1), topics(1, "orders", "only-on-slave"), 2);
+        RegistrationResult result = server.register(slave("a", 1), topics(1, "orders", "only-on-slave"), 2);
 
-        assertThat(told).isEqualTo(new RegistrationResult("a:10911", "ha-a:10911"));
+        assertThat(result).isEqualTo(new RegistrationResult("a:10911", "ha-a:10911"));
         assertThat(server.knows("only-on-slave")).isFalse();
         assertThat(server.route("orders")).isEqualTo("a{0=a:10911, 1=a-1:10911} 4/6");
     }
@@ -241,7 +241,7 @@ class RegistrationTest {
     }
 
     @Test
-    void brokerWithoutARoleBringsNothingAndIsNobodysMinimum() {
+    void brokerWithoutARoleRegistersNoTopics() {
         server.register(broker("c1", "a", -1, "x:1", true), topics(1, "orders"), 1);
 
         assertThat(server.routes.topics()).isEmpty();
@@ -282,7 +282,7 @@ class RegistrationTest {
     }
 
     @Test
-    void topicEnteredApartIsAllOrNothing() {
+    void singleTopicRegistrationIsAtomic() {
         server.register(a, topics(1, "orders"), 1);
         QueueData known = new QueueData("a", 2, 2, 6, 0);
 
@@ -296,7 +296,7 @@ class RegistrationTest {
     }
 
     @Test
-    void topicEnteredApartAsItIsChangesNothingAndOfABrokersTwoTheLastCounts() {
+    void singleTopicRegistrationIsIdempotentAndTheLastEntryWins() {
         server.register(a, topics(1, "orders"), 1);
         QueueData two = new QueueData("a", 2, 2, 6, 0);
         RoutesFixture.get(server.routes.registerTopic("x", List.of(new QueueData("a", 3, 3, 6, 0), two)));
@@ -309,7 +309,7 @@ class RegistrationTest {
     }
 
     @Test
-    void topicEnteredApartHasPossibleQueues() {
+    void singleTopicRegistrationValidatesQueueCounts() {
         server.register(a, topics(1, "orders"), 1);
 
         assertThatThrownBy(() ->

@@ -23,9 +23,9 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * A simulated stock broker against the removal rule: whole and split registrations of any piece size, single changed
- * topics, creation and deletion with and without the operator's own delete request, refusals, reconnects, splitting
- * switched while it runs, pieces with one data version or one each.
+ * Tests the removal rule with a simulated Apache RocketMQ broker. It covers complete and split registrations of any
+ * piece size, single changed topics, creation and deletion with and without the operator's delete request, rejections,
+ * reconnects, splitting switched at run time, and pieces with a shared data version or one each.
  */
 @Tag(Tags.SCALED)
 class RemovalRuleSimulationTest {
@@ -59,7 +59,7 @@ class RemovalRuleSimulationTest {
         private final RegistrationHeader header = master("a");
         private final Random random;
         private final TreeSet<String> topics = new TreeSet<>(RoutesFixture.sentinels(header));
-        private final Set<String> announced = new TreeSet<>();
+        private final Set<String> registered = new TreeSet<>();
         private final boolean switches;
         private final boolean versionPerPiece;
         private final int pieceSize;
@@ -95,7 +95,7 @@ class RemovalRuleSimulationTest {
             check();
         }
 
-        /** Steps in which nothing hides from the name server: creations are announced, nothing is refused. */
+        /** A step that hides nothing from the name server: new topics are registered, and nothing is rejected. */
         void quietStep() {
             int action = random.nextInt(10);
             if (action < 5) {
@@ -150,7 +150,7 @@ class RemovalRuleSimulationTest {
                 send(List.of(topic));
             } else if (how == 1 && server.routes.group("a") != null) {
                 get(server.routes.registerTopic(topic, List.of(new QueueData("a", 4, 4, 6, 0))));
-                announced.add(topic);
+                registered.add(topic);
             }
         }
 
@@ -163,7 +163,7 @@ class RemovalRuleSimulationTest {
             }
             String topic = own.get(random.nextInt(own.size()));
             topics.remove(topic);
-            announced.remove(topic);
+            registered.remove(topic);
             counter++;
             if (byOperator) {
                 get(server.routes.deleteTopic(topic, null));
@@ -172,7 +172,7 @@ class RemovalRuleSimulationTest {
 
         private void reconnect() {
             server.close(connection);
-            announced.clear();
+            registered.clear();
             connection++;
         }
 
@@ -183,13 +183,13 @@ class RemovalRuleSimulationTest {
             }
             server.register(
                     header, new Registration(new DataVersion(0, 7, counter), body, Map.of(), List.of()), connection);
-            announced.addAll(piece);
+            registered.addAll(piece);
         }
 
-        /** What was announced over this connection and still exists must be in the routes. */
+        /** Every existing topic that was registered over this connection must be in the routes. */
         private void check() {
-            announced.retainAll(topics);
-            assertThat(server.routes.topics()).containsAll(announced);
+            registered.retainAll(topics);
+            assertThat(server.routes.topics()).containsAll(registered);
         }
     }
 }

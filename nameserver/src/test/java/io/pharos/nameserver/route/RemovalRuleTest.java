@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.protocol.route.Registration;
 import org.junit.jupiter.api.Test;
 
-/** A topic leaves when it is certain that its broker has it no more. */
+/** A topic is removed only when it is certain that its broker no longer has it. */
 class RemovalRuleTest {
     private final RoutesFixture server = new RoutesFixture();
     private final RegistrationHeader a = master("a");
@@ -109,7 +109,7 @@ class RemovalRuleTest {
     }
 
     @Test
-    void topicDeletedByAnOperatorIsNoSignOfASisterPiece() {
+    void operatorDeletionDoesNotSuggestASplitRegistration() {
         server.register(a, whole(a, 1, "orders"), 1);
         server.register(a, topics(2, "new"), 1);
         get(server.routes.deleteTopic("new", null));
@@ -168,7 +168,8 @@ class RemovalRuleTest {
     void evidenceOfALostConnectionDoesNotCountThoughAHeartbeatCameFirst() {
         server.register(a, topics(1, "t1", "t2"), 1);
         server.register(a, whole(a, 2, "t1"), 2);
-        // The piece with t2 was lost with connection 2; stock brokers ask for the data version before they register.
+        // The piece with t2 was lost with connection 2. Apache RocketMQ brokers query the data version before they
+        // register.
         server.routes.heartbeat("c1", "a:10911", 3);
         server.register(a, whole(a, 2, "t1"), 3);
 

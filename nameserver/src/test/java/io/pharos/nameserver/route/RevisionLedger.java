@@ -11,18 +11,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Every answer that was seen with its revision, and what revisions promise about them. */
+/** Records every response with its revision, and checks the guarantees of revisions. */
 final class RevisionLedger {
-    private final Map<String, Reply> answers = new HashMap<>();
+    private final Map<String, Reply> responses = new HashMap<>();
     private final Map<RouteQuery, Reply> last = new HashMap<>();
 
-    /** Asks everything: equal revisions mean equal answers, and those of a question rise when its answer changes. */
-    void look(Routes routes) {
+    /** Runs all queries. Equal revisions must mean equal responses, and a changed response needs a higher revision. */
+    void checkAll(Routes routes) {
         for (RouteQuery query : RoutePicture.queries()) {
             Reply reply = routes.route(query);
             String revision =
                     Objects.requireNonNull(GetRouteInfo.Answer.from(reply.ext()).revision(), "revision");
-            Reply same = answers.putIfAbsent(query.topic() + " " + revision, reply);
+            Reply same = responses.putIfAbsent(query.topic() + " " + revision, reply);
             if (same != null) {
                 assertThat(says(same)).as(query + " " + revision).isEqualTo(says(reply));
             }

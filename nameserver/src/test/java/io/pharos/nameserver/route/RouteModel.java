@@ -19,12 +19,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a name server has to know, from {@code docs/compatibility.md}: a list of brokers and a table of topics per broker
- * name, walked from end to end for each event. No index, nothing derived is kept, so that there is nothing to keep in
- * step.
+ * A reference model of a name server, from {@code docs/compatibility.md}: a list of brokers and a topic table per
+ * broker name, scanned in full for each event. It has no indexes or derived state that could become inconsistent.
  *
- * <p>When a topic leaves is the one thing that it does not decide: the rule may keep a topic in doubt. It says which
- * topics have to leave and which may, and takes over what was done within these bounds.
+ * <p>The model does not decide when a topic is removed, because the rule may keep a topic in doubt. It says which
+ * topics must and which may be removed, and adopts the actual result within these bounds.
  */
 final class RouteModel {
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
@@ -35,22 +34,22 @@ final class RouteModel {
     final Set<Long> closed = new HashSet<>();
     private long lastScan;
 
-    /** A server that starts. */
+    /** Creates the model of a server that has just started. */
     RouteModel(long now) {
         lastScan = now;
     }
 
-    /** One registration that holds. */
+    /** An active registration. */
     static final class Broker {
         final RegistrationHeader header;
         final List<String> filters;
         final DataVersion version;
-        final Duration patience;
+        final Duration timeout;
         final boolean restored;
         long connection;
         long deadline;
 
-        /** What this broker said as master over {@link #evidenceConnection}, oldest first. */
+        /** The bodies that this broker sent as master over {@link #evidenceConnection}, oldest first. */
         final List<Body> bodies = new ArrayList<>();
 
         final long evidenceConnection;
@@ -59,31 +58,31 @@ final class RouteModel {
                 RegistrationHeader header,
                 List<String> filters,
                 DataVersion version,
-                Duration patience,
+                Duration timeout,
                 long connection,
                 long now) {
             this.header = header;
             this.filters = filters;
             this.version = version;
-            this.patience = patience;
+            this.timeout = timeout;
             this.restored = connection == 0;
             this.connection = connection;
             this.evidenceConnection = connection;
-            this.deadline = now + patience.toNanos();
+            this.deadline = now + timeout.toNanos();
         }
 
-        BrokerIdentity who() {
+        BrokerIdentity identity() {
             return header.identity();
         }
     }
 
-    /** What a broker group has of a topic. */
+    /** A broker group's entry for a topic. */
     record Entry(QueueData queue, @Nullable QueueMapping mapping) {}
 
     /**
-     * What a master said, or an operator said about it.
+     * A master's registration body, or an operator's request about that master.
      *
-     * @param plain whether a stock broker without splitting sends it so
+     * @param plain whether an Apache RocketMQ broker without splitting would send it
      * @param lacked topics that were known and not named
      * @param unmapped topics that had a static mapping and were named without one
      */
@@ -99,13 +98,14 @@ final class RouteModel {
         }
     }
 
-    /** What a whole registration may and must remove. */
+    /** The topics that a complete registration may and must remove. */
     record Leaving(Set<String> may, Set<String> must) {}
 
     @Nullable
     Broker find(String cluster, String address) {
         for (Broker broker : brokers) {
-            if (broker.who().cluster().equals(cluster) && broker.who().address().equals(address)) {
+            if (broker.identity().cluster().equals(cluster)
+                    && broker.identity().address().equals(address)) {
                 return broker;
             }
         }
@@ -116,11 +116,11 @@ final class RouteModel {
     List<Broker> members(String name) {
         List<Broker> members = new ArrayList<>();
         for (Broker broker : brokers) {
-            if (broker.who().brokerName().equals(name)) {
+            if (broker.identity().brokerName().equals(name)) {
                 members.add(broker);
             }
         }
-        members.sort(Comparator.comparingLong(member -> member.who().brokerId()));
+        members.sort(Comparator.comparingLong(member -> member.identity().brokerId()));
         return members;
     }
 
@@ -129,7 +129,7 @@ final class RouteModel {
     Broker first(String name) {
         List<Broker> members = members(name);
         for (Broker member : members) {
-            if (member.who().brokerId() >= 0) {
+            if (member.identity().brokerId() >= 0) {
                 return member;
             }
         }
@@ -142,7 +142,7 @@ final class RouteModel {
 
     boolean fenced(String name) {
         Broker first = first(name);
-        return first != null && fences.contains(FenceKey.broker(first.who().cluster(), name));
+        return first != null && fences.contains(FenceKey.broker(first.identity().cluster(), name));
     }
 
     /** Whether writes to one topic of a group are stopped, apart from the group as a whole. */
@@ -150,19 +150,19 @@ final class RouteModel {
         Broker first = first(name);
         return fences.contains(FenceKey.topic(topic))
                 || (first != null
-                        && fences.contains(new FenceKey(topic, first.who().cluster(), name)));
+                        && fences.contains(new FenceKey(topic, first.identity().cluster(), name)));
     }
 
     boolean mayRegister(RegistrationHeader header, Registration registration, long connection) {
-        BrokerIdentity who = header.identity();
-        Broker own = find(who.cluster(), who.address());
+        BrokerIdentity identity = header.identity();
+        Broker own = find(identity.cluster(), identity.address());
         if (closed.contains(connection) || (own != null && connection < own.connection)) {
             return false;
         }
-        for (Broker member : members(who.brokerName())) {
-            boolean elsewhere = !member.who().cluster().equals(who.cluster());
-            boolean rival = member.who().brokerId() == who.brokerId()
-                    && !member.who().address().equals(who.address())
+        for (Broker member : members(identity.brokerName())) {
+            boolean elsewhere = !member.identity().cluster().equals(identity.cluster());
+            boolean rival = member.identity().brokerId() == identity.brokerId()
+                    && !member.identity().address().equals(identity.address())
                     && member.version.stateVersion()
                             > registration.dataVersion().stateVersion();
             if (!member.restored && (elsewhere || rival)) {
@@ -172,33 +172,34 @@ final class RouteModel {
         return true;
     }
 
-    /** Enters an allowed registration, except for what leaves. */
+    /** Applies an allowed registration, except for removals. */
     Leaving register(RegistrationHeader header, Registration registration, boolean plain, long connection, long now) {
-        BrokerIdentity who = header.identity();
-        String name = who.brokerName();
-        Broker own = find(who.cluster(), who.address());
+        BrokerIdentity identity = header.identity();
+        String name = identity.brokerName();
+        Broker own = find(identity.cluster(), identity.address());
         List<String> filters = registration.filterServers();
         if (filters == null) {
-            filters = own != null && own.who().brokerName().equals(name) ? own.filters : List.of();
+            filters = own != null && own.identity().brokerName().equals(name) ? own.filters : List.of();
         }
-        Duration patience = header.heartbeatTimeoutMillis() == null
+        Duration timeout = header.heartbeatTimeoutMillis() == null
                 ? DEFAULT_TIMEOUT
                 : Duration.ofMillis(header.heartbeatTimeoutMillis());
-        Broker fresh = new Broker(header, filters, registration.dataVersion(), patience, connection, now);
-        if (own != null && own.who().equals(who) && own.evidenceConnection == connection) {
+        Broker fresh = new Broker(header, filters, registration.dataVersion(), timeout, connection, now);
+        if (own != null && own.identity().equals(identity) && own.evidenceConnection == connection) {
             fresh.bodies.addAll(own.bodies);
         }
-        if (members(name).stream().anyMatch(member -> !member.who().cluster().equals(who.cluster()))) {
+        if (members(name).stream()
+                .anyMatch(member -> !member.identity().cluster().equals(identity.cluster()))) {
             topics.remove(name);
-            brokers.removeIf(member -> member.who().brokerName().equals(name));
+            brokers.removeIf(member -> member.identity().brokerName().equals(name));
         }
-        brokers.removeIf(
-                member -> member.who().brokerName().equals(name) && member.who().brokerId() == who.brokerId());
+        brokers.removeIf(member ->
+                member.identity().brokerName().equals(name) && member.identity().brokerId() == identity.brokerId());
         brokers.remove(own);
         brokers.add(fresh);
         topics.keySet().removeIf(group -> members(group).isEmpty());
-        boolean master = who.brokerId() == 0;
-        if (master || (header.enableActingMaster() != null && who.brokerId() > 0 && first(name) == fresh)) {
+        boolean master = identity.brokerId() == 0;
+        if (master || (header.enableActingMaster() != null && identity.brokerId() > 0 && first(name) == fresh)) {
             enter(name, registration);
         }
         return master ? judge(fresh, registration, plain) : new Leaving(Set.of(), Set.of());
@@ -227,10 +228,11 @@ final class RouteModel {
         Set<String> named = Set.copyOf(registration.topics().keySet());
         Set<String> mapped = Set.copyOf(registration.mappings().keySet());
         boolean whole = named.containsAll(RoutesFixture.sentinels(master.header));
-        Set<String> lacked = new TreeSet<>(topicsOf(master.who().brokerName()).keySet());
+        Set<String> lacked =
+                new TreeSet<>(topicsOf(master.identity().brokerName()).keySet());
         lacked.removeAll(named);
         Set<String> unmapped = new TreeSet<>();
-        topicsOf(master.who().brokerName()).forEach((topic, entry) -> {
+        topicsOf(master.identity().brokerName()).forEach((topic, entry) -> {
             if (entry.mapping() != null && named.contains(topic) && !mapped.contains(topic)) {
                 unmapped.add(topic);
             }
@@ -241,7 +243,10 @@ final class RouteModel {
         return leaving;
     }
 
-    /** May: the whole registration before lacked it too and nothing named it since. Must: and nothing is in doubt. */
+    /**
+     * A topic may be removed if the previous complete registration lacked it too and nothing listed it since. It must
+     * be removed if, in addition, nothing is in doubt.
+     */
     private static Leaving leaving(List<Body> before, Body now) {
         Set<String> may = new TreeSet<>(now.lacked());
         boolean found = false;
@@ -265,7 +270,7 @@ final class RouteModel {
         return new Leaving(may, certain ? may : Set.of());
     }
 
-    /** Topics whose static mapping may leave with the last body of a master. */
+    /** The topics whose static mapping may be removed by the master's last body. */
     Set<String> mayLoseMapping(Broker master) {
         int last = master.bodies.size() - 1;
         Body now = master.bodies.get(last);
@@ -296,9 +301,9 @@ final class RouteModel {
         }
     }
 
-    /** A body was refused: what came before proves nothing any more. */
-    void refused(BrokerIdentity who, long connection) {
-        Broker broker = find(who.cluster(), who.address());
+    /** A rejected body resets the evidence. */
+    void refused(BrokerIdentity identity, long connection) {
+        Broker broker = find(identity.cluster(), identity.address());
         if (broker != null && broker.connection == connection) {
             boolean plain = broker.bodies.stream().allMatch(Body::plain);
             broker.bodies.clear();
@@ -308,11 +313,11 @@ final class RouteModel {
         }
     }
 
-    /** Any registration over the connection of the last one is a sign of life. */
-    void heard(BrokerIdentity who, long connection, long now) {
-        Broker broker = find(who.cluster(), who.address());
-        if (broker != null && broker.who().equals(who) && broker.connection == connection) {
-            broker.deadline = now + broker.patience.toNanos();
+    /** Any registration over the current connection extends the deadline. */
+    void touch(BrokerIdentity identity, long connection, long now) {
+        Broker broker = find(identity.cluster(), identity.address());
+        if (broker != null && broker.identity().equals(identity) && broker.connection == connection) {
+            broker.deadline = now + broker.timeout.toNanos();
         }
     }
 
@@ -322,13 +327,13 @@ final class RouteModel {
             return false;
         }
         broker.connection = connection;
-        broker.deadline = now + broker.patience.toNanos();
+        broker.deadline = now + broker.timeout.toNanos();
         return true;
     }
 
-    void unregister(BrokerIdentity who, long connection) {
-        Broker broker = find(who.cluster(), who.address());
-        if (broker != null && broker.who().equals(who) && connection >= broker.connection) {
+    void unregister(BrokerIdentity identity, long connection) {
+        Broker broker = find(identity.cluster(), identity.address());
+        if (broker != null && broker.identity().equals(identity) && connection >= broker.connection) {
             drop(List.of(broker));
         }
     }
@@ -338,22 +343,22 @@ final class RouteModel {
         drop(brokers.stream().filter(broker -> broker.connection == connection).toList());
     }
 
-    /** Evicts the silent; gives the connections that nobody uses any more. */
+    /** Evicts expired brokers and returns the connections that are no longer used. */
     Set<Long> expire(long now, Duration period) {
         long late = now - lastScan - period.toNanos();
         lastScan = now;
         if (late > period.toNanos()) {
             for (Broker broker : brokers) {
                 broker.deadline =
-                        Math.max(broker.deadline, Math.min(broker.deadline + late, now + broker.patience.toNanos()));
+                        Math.max(broker.deadline, Math.min(broker.deadline + late, now + broker.timeout.toNanos()));
             }
             return Set.of();
         }
-        List<Broker> silent =
+        List<Broker> expired =
                 brokers.stream().filter(broker -> broker.deadline <= now).toList();
-        drop(silent);
+        drop(expired);
         Set<Long> unused = new TreeSet<>();
-        for (Broker broker : silent) {
+        for (Broker broker : expired) {
             if (!broker.restored && brokers.stream().noneMatch(other -> other.connection == broker.connection)) {
                 unused.add(broker.connection);
             }
@@ -369,7 +374,8 @@ final class RouteModel {
     void deleteTopic(String topic, @Nullable String cluster) {
         topics.forEach((name, entries) -> {
             Broker first = first(name);
-            if (first != null && (cluster == null || cluster.equals(first.who().cluster()))) {
+            if (first != null
+                    && (cluster == null || cluster.equals(first.identity().cluster()))) {
                 entries.remove(topic);
                 for (Broker member : members(name)) {
                     for (Body body : member.bodies) {
@@ -398,20 +404,20 @@ final class RouteModel {
         return true;
     }
 
-    /** The server started anew from its warm copy. */
-    void restart(Duration patience, long now) {
+    /** Restarts the server from its route snapshot. */
+    void restart(Duration timeout, long now) {
         List<Broker> restored = new ArrayList<>();
         for (Broker broker : brokers) {
-            Broker group = first(broker.who().brokerName());
+            Broker group = first(broker.identity().brokerName());
             RegistrationHeader shown = group == null ? broker.header : group.header;
             RegistrationHeader header = new RegistrationHeader(
-                    broker.who(),
+                    broker.identity(),
                     broker.header.haServerAddress(),
                     shown.zoneName(),
                     null,
                     Boolean.TRUE.equals(shown.enableActingMaster()),
                     0);
-            restored.add(new Broker(header, broker.filters, DataVersion.NONE, patience, 0, now));
+            restored.add(new Broker(header, broker.filters, DataVersion.NONE, timeout, 0, now));
             closed.add(broker.connection);
         }
         brokers.clear();

@@ -18,21 +18,21 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What can be asked of routes as lines of text, taken from the routes themselves and from {@link RouteModel}. */
+/** Renders the results of all route queries as lines of text, for the real routes and for {@link RouteModel}. */
 final class RoutePicture {
     static final List<String> PLAIN_TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "rmq_sys_SYNC_BROKER_MEMBER_a");
 
-    private static final List<String> ASKED = asked();
+    private static final List<String> QUERIED = queriedTopics();
     private static final List<String> CLUSTERS = List.of("c1", "c2", "c3");
     private static final String NOT_FOUND = "none";
     private static final int WRITE = 2;
 
     private RoutePicture() {}
 
-    private static List<String> asked() {
-        List<String> asked = new ArrayList<>(PLAIN_TOPICS);
-        asked.addAll(List.of("SELF_TEST_TOPIC", "c1", "c2", "a", "b", "d", "nobody-has-it"));
-        return asked;
+    private static List<String> queriedTopics() {
+        List<String> queried = new ArrayList<>(PLAIN_TOPICS);
+        queried.addAll(List.of("SELF_TEST_TOPIC", "c1", "c2", "a", "b", "d", "nobody-has-it"));
+        return queried;
     }
 
     static boolean names(Routes routes, String topic, String brokerName) {
@@ -45,7 +45,7 @@ final class RoutePicture {
 
     static List<String> routes(Routes routes) {
         List<String> lines = new ArrayList<>();
-        for (String topic : ASKED) {
+        for (String topic : QUERIED) {
             for (String zone : zones(topic)) {
                 lines.add(topic + " in " + zone + ": " + route(routes, topic, zone));
             }
@@ -53,10 +53,10 @@ final class RoutePicture {
         return lines;
     }
 
-    /** All questions for routes. */
+    /** All route queries. */
     static List<RouteQuery> queries() {
         List<RouteQuery> queries = new ArrayList<>();
-        for (String topic : ASKED) {
+        for (String topic : QUERIED) {
             for (String zone : zones(topic)) {
                 queries.add(new RouteQuery(topic, true, zone));
             }
@@ -64,7 +64,7 @@ final class RoutePicture {
         return queries;
     }
 
-    /** Zones to ask from; one topic that many brokers have is enough to see what they do. */
+    /** The client zones to query with. One topic that many brokers have is enough to cover zones. */
     private static List<@Nullable String> zones(String topic) {
         return topic.equals("SELF_TEST_TOPIC") ? Arrays.asList(null, "Z1", "z3") : Arrays.asList((String) null);
     }
@@ -128,7 +128,7 @@ final class RoutePicture {
         return lines;
     }
 
-    /** All that a change of would have to raise the revision. */
+    /** All state whose change must increase the revision. */
     static String content(RouteModel model) {
         List<String> fenced = new ArrayList<>();
         model.topics.forEach((name, topics) -> topics.keySet().forEach(topic -> {
@@ -145,8 +145,8 @@ final class RoutePicture {
             List<Member> members = new ArrayList<>();
             for (RouteModel.Broker broker : model.members(name)) {
                 members.add(new Member(
-                        broker.who().brokerId(),
-                        broker.who().address(),
+                        broker.identity().brokerId(),
+                        broker.identity().address(),
                         broker.header.haServerAddress(),
                         broker.filters,
                         broker.header.zoneName(),
@@ -167,11 +167,11 @@ final class RoutePicture {
         for (String name : names(model)) {
             RouteModel.Broker first = model.members(name).get(0);
             system.add(name);
-            system.add(first.who().cluster());
-            address = address == null ? first.who().address() : address;
+            system.add(first.identity().cluster());
+            address = address == null ? first.identity().address() : address;
             model.topicsOf(name).forEach((topic, entry) -> {
                 byCluster
-                        .computeIfAbsent(first.who().cluster(), none -> new TreeSet<>())
+                        .computeIfAbsent(first.identity().cluster(), none -> new TreeSet<>())
                         .add(topic);
                 flags.merge(topic, entry.queue().sysFlag(), (one, other) -> one | other);
             });
@@ -197,7 +197,7 @@ final class RoutePicture {
 
     static List<String> routes(RouteModel model, boolean supportActingMaster) {
         List<String> lines = new ArrayList<>();
-        for (String topic : ASKED) {
+        for (String topic : QUERIED) {
             boolean acting = supportActingMaster && !topic.startsWith("rmq_sys_SYNC_BROKER_MEMBER_");
             for (String zone : zones(topic)) {
                 lines.add(topic + " in " + zone + ": " + route(model, topic, zone, acting));
@@ -240,7 +240,7 @@ final class RoutePicture {
                     entry.queue().sysFlag()));
             for (RouteModel.Broker member : model.members(name)) {
                 if (!member.filters.isEmpty()) {
-                    filters.put(member.who().address(), member.filters);
+                    filters.put(member.identity().address(), member.filters);
                 }
             }
         }
@@ -252,9 +252,10 @@ final class RoutePicture {
         return zone != null && zone.equalsIgnoreCase(group.zoneName());
     }
 
-    /** No master is there and a slave may stand in for it. */
+    /** Whether the group has no master and a slave may act as the master. */
     private static boolean isReadOnly(RouteModel model, String name) {
-        return model.members(name).stream().noneMatch(member -> member.who().brokerId() == 0)
+        return model.members(name).stream()
+                        .noneMatch(member -> member.identity().brokerId() == 0)
                 && data(model, name, false).enableActingMaster();
     }
 
@@ -262,13 +263,13 @@ final class RoutePicture {
         RouteModel.Broker first = Objects.requireNonNull(model.first(name));
         TreeMap<Long, String> addresses = new TreeMap<>();
         for (RouteModel.Broker member : model.members(name)) {
-            boolean acts = standIn && member == first && member.who().brokerId() > 0;
+            boolean acts = standIn && member == first && member.identity().brokerId() > 0;
             addresses.put(
-                    acts ? (Long) 0L : (Long) member.who().brokerId(),
-                    member.who().address());
+                    acts ? (Long) 0L : (Long) member.identity().brokerId(),
+                    member.identity().address());
         }
         return new BrokerData(
-                first.who().cluster(),
+                first.identity().cluster(),
                 name,
                 addresses,
                 first.header.zoneName(),
@@ -277,7 +278,7 @@ final class RoutePicture {
 
     private static Set<String> names(RouteModel model) {
         Set<String> names = new TreeSet<>();
-        model.brokers.forEach(broker -> names.add(broker.who().brokerName()));
+        model.brokers.forEach(broker -> names.add(broker.identity().brokerName()));
         return names;
     }
 }

@@ -20,16 +20,17 @@ import net.jqwik.api.Tuple;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any sequence of what brokers, operators, time and the network do to routes, against {@link RouteModel}: after each
- * event both show the same, the revision has risen if and only if something changed, and no broker lost what it has.
+ * Checks random sequences of broker, operator, time and network events against {@link RouteModel}. After each event,
+ * both must agree, the revision must have increased if and only if something changed, and no broker may have lost a
+ * topic that it still has.
  */
 @Tag(Tags.SCALED)
 class RouteTableProperties {
     private static final List<String> NAMES = List.of("a", "b", "d", "nobody");
 
-    /** Shrinks by itself: leaving out steps is all that helps, and the numbers of the others may stay. */
+    /** Does its own shrinking: only removing steps helps, and the numbers in the other steps can stay. */
     @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-    void routesAreWhatTheModelSays(@ForAll("steps") List<Step> steps, @ForAll boolean supportActingMaster) {
+    void routesMatchTheModel(@ForAll("steps") List<Step> steps, @ForAll boolean supportActingMaster) {
         Throwable failure = failureOf(steps, supportActingMaster);
         if (failure != null) {
             List<Step> needed = new ArrayList<>(steps);
@@ -83,7 +84,7 @@ class RouteTableProperties {
     }
 
     private static void run(Step step, RouteWorld world, List<BrokerActor> actors) {
-        BrokerActor actor = actors.get(step.who() % actors.size());
+        BrokerActor actor = actors.get(step.subject() % actors.size());
         BrokerActor other = actors.get(step.with() % actors.size());
         int what = step.what();
         switch (step.kind()) {
@@ -96,16 +97,17 @@ class RouteTableProperties {
             case BECOME -> actor.become(step.with(), what);
             case HEADER -> actor.changeHeader(step.with(), what);
             case HEARTBEAT -> actor.heartbeat(actor.connection(what, other));
-            case UNREGISTER -> world.unregister(List.of(actor.who()), actor.connection(what, other));
+            case UNREGISTER -> world.unregister(List.of(actor.identity()), actor.connection(what, other));
             case BATCH ->
-                world.unregister(List.of(actor.who(), other.who(), actor.who()), actor.connection(what, other));
+                world.unregister(
+                        List.of(actor.identity(), other.identity(), actor.identity()), actor.connection(what, other));
             case CLOSE -> world.close(actor.connection(what, other));
             case PASS -> world.pass(Duration.ofSeconds(1 + what * 2L));
             case SLEEP -> world.sleep(Duration.ofSeconds(1 + what * 5L));
             case FENCE -> world.fence(key(step.with(), what));
             case UNFENCE -> world.unfence(key(step.with(), what));
             case DELETE -> world.deleteTopic(topic(step.with()), cluster(what));
-            case ENTER -> world.registerTopic(topic(step.with()), queues(step.who(), what));
+            case ENTER -> world.registerTopic(topic(step.with()), queues(step.subject(), what));
             default -> throw new AssertionError(step);
         }
     }
@@ -128,9 +130,9 @@ class RouteTableProperties {
         return which % 4 < 2 ? null : "c" + which % 4;
     }
 
-    private static List<QueueData> queues(int who, int what) {
+    private static List<QueueData> queues(int subject, int what) {
         List<QueueData> queues = new ArrayList<>();
-        queues.add(new QueueData(NAMES.get(who % NAMES.size()), 1 + what % 2, 4, 6, what % 4));
+        queues.add(new QueueData(NAMES.get(subject % NAMES.size()), 1 + what % 2, 4, 6, what % 4));
         if (what % 3 == 0) {
             queues.add(new QueueData(NAMES.get(what % NAMES.size()), 4, 4, 6, 0));
         }
@@ -190,6 +192,6 @@ class RouteTableProperties {
         RESTART
     }
 
-    /** An event; the numbers choose among what there is. */
-    record Step(Kind kind, int who, int with, int what) {}
+    /** An event. The numbers select among the available choices. */
+    record Step(Kind kind, int subject, int with, int what) {}
 }

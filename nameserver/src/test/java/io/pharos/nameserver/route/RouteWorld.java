@@ -22,16 +22,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Routes and {@link RouteModel} side by side: each event goes to both, then both must show the same. */
+/** Applies each event to both the routes and {@link RouteModel}, and checks that they agree. */
 final class RouteWorld implements RouteEffects {
     private static final Duration SCAN = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(150);
+    private static final Duration TIMEOUT = Duration.ofSeconds(150);
 
     private final ManualClock clock = new ManualClock();
     final RouteModel model = new RouteModel(clock.monotonicNanos());
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private final RouteSettings settings;
-    private final Set<Long> silent = new HashSet<>();
+    private final Set<Long> expired = new HashSet<>();
     private final RevisionLedger revisions = new RevisionLedger();
     private int runs;
     private Routes routes;
@@ -60,10 +60,10 @@ final class RouteWorld implements RouteEffects {
 
     @Override
     public void closeSilentConnection(long connectionId) {
-        silent.add(connectionId);
+        expired.add(connectionId);
     }
 
-    /** What a broker has, whatever it says. */
+    /** What a broker really has, regardless of what it registers. */
     record Owned(Set<String> topics, Set<String> mappings) {}
 
     /** A connection newer than all others. */
@@ -78,20 +78,20 @@ final class RouteWorld implements RouteEffects {
     /**
      * Registers.
      *
-     * @param body as {@code registration} was decoded from
-     * @param plain whether a stock broker without splitting sends it so
+     * @param body the registration as sent on the wire
+     * @param plain whether an Apache RocketMQ broker without splitting would send it
      * @param owned what the broker has: no registration may remove it
      */
     void register(RegistrationHeader header, WireBody body, boolean plain, Owned owned, long connection) {
         Registration registration = body.decode();
         boolean allowed = model.mayRegister(header, registration, connection);
-        BrokerIdentity who = header.identity();
+        BrokerIdentity identity = header.identity();
         try {
-            RegistrationResult told = routes.unchanged(header, body.bytes(), connection);
-            if (told == null) {
-                RegistrationDecoder.Decoded decoded = body.decode(routes, who);
+            RegistrationResult result = routes.unchanged(header, body.bytes(), connection);
+            if (result == null) {
+                RegistrationDecoder.Decoded decoded = body.decode(routes, identity);
                 assertThat(decoded.registration()).isEqualTo(registration);
-                told = get(routes.register(
+                result = get(routes.register(
                         header, registration, decoded.body(), new Origin(connection, () -> isOpen(connection))));
             }
             assertThat(allowed)
@@ -100,15 +100,15 @@ final class RouteWorld implements RouteEffects {
             RouteModel.Leaving leaving =
                     model.register(header, registration, plain, connection, clock.monotonicNanos());
             adopt(header, leaving, owned);
-            assertThat(told).isEqualTo(toldBy(header));
+            assertThat(result).isEqualTo(expectedResult(header));
         } catch (RequestFailed refusal) {
             assertThat(allowed).as(refusal.getMessage()).isFalse();
-            model.heard(who, connection, clock.monotonicNanos());
-            model.refused(who, connection);
+            model.touch(identity, connection, clock.monotonicNanos());
+            model.refused(identity, connection);
         }
     }
 
-    /** A body arrives that no registration may have: it is refused by its content. */
+    /** Sends an invalid body, which must be rejected for its content. */
     void registerUnfit(RegistrationHeader header, Registration unfit, long connection) {
         try {
             get(routes.register(header, unfit, null, new Origin(connection, () -> isOpen(connection))));
@@ -118,7 +118,7 @@ final class RouteWorld implements RouteEffects {
         }
     }
 
-    /** A body is refused before it gets to the routes. */
+    /** Rejects a body before it reaches the routes. */
     void refuse(RegistrationHeader header, long connection) {
         get(routes.refused(header.identity(), connection));
         model.refused(header.identity(), connection);
@@ -149,23 +149,23 @@ final class RouteWorld implements RouteEffects {
         }
     }
 
-    private RegistrationResult toldBy(RegistrationHeader header) {
+    private RegistrationResult expectedResult(RegistrationHeader header) {
         for (RouteModel.Broker member : model.members(header.identity().brokerName())) {
-            if (member.who().brokerId() == 0 && header.identity().brokerId() != 0) {
-                return new RegistrationResult(member.who().address(), member.header.haServerAddress());
+            if (member.identity().brokerId() == 0 && header.identity().brokerId() != 0) {
+                return new RegistrationResult(member.identity().address(), member.header.haServerAddress());
             }
         }
         return RegistrationResult.NOTHING;
     }
 
-    void heartbeat(BrokerIdentity who, long connection) {
-        assertThat(routes.heartbeat(who.cluster(), who.address(), connection))
-                .isEqualTo(model.heartbeat(who.cluster(), who.address(), connection, clock.monotonicNanos()));
+    void heartbeat(BrokerIdentity identity, long connection) {
+        assertThat(routes.heartbeat(identity.cluster(), identity.address(), connection))
+                .isEqualTo(model.heartbeat(identity.cluster(), identity.address(), connection, clock.monotonicNanos()));
     }
 
-    void unregister(List<BrokerIdentity> leavers, long connection) {
-        get(routes.unregister(leavers, connection));
-        leavers.forEach(leaver -> model.unregister(leaver, connection));
+    void unregister(List<BrokerIdentity> brokersToRemove, long connection) {
+        get(routes.unregister(brokersToRemove, connection));
+        brokersToRemove.forEach(leaving -> model.unregister(leaving, connection));
     }
 
     void close(long connection) {
@@ -173,12 +173,12 @@ final class RouteWorld implements RouteEffects {
         get(routes.connectionClosed(connection));
     }
 
-    /** Time passes and is scanned each second. */
+    /** Advances the time, with a scan each second. */
     void pass(Duration time) {
         scheduler.advance(time);
     }
 
-    /** The process sleeps, and then scans. */
+    /** Pauses the process and then scans. */
     void sleep(Duration time) {
         scans.cancel();
         clock.advance(time);
@@ -189,8 +189,8 @@ final class RouteWorld implements RouteEffects {
     private void scan() {
         Set<Long> unused = model.expire(clock.monotonicNanos(), SCAN);
         get(routes.scan(SCAN));
-        assertThat(silent).isEqualTo(unused);
-        silent.clear();
+        assertThat(expired).isEqualTo(unused);
+        expired.clear();
         unused.forEach(this::close);
     }
 
@@ -226,17 +226,17 @@ final class RouteWorld implements RouteEffects {
         }
         scans.cancel();
         routes = restored(copy);
-        model.restart(PATIENCE, clock.monotonicNanos());
+        model.restart(TIMEOUT, clock.monotonicNanos());
         scans = scheduler.every(SCAN, this::scan);
         content = RoutePicture.content(model);
         compareWith(routes);
     }
 
-    /** Compares everything that can be asked. */
+    /** Compares the results of all queries. */
     void check(long revisionBefore) {
         compareWith(routes);
-        revisions.look(routes);
-        RoutePicture.queries().forEach(query -> ExplainedAnswer.check(routes, query, model.fences));
+        revisions.checkAll(routes);
+        RoutePicture.queries().forEach(query -> ExplanationCheck.check(routes, query, model.fences));
         String now = RoutePicture.content(model);
         if (now.equals(content)) {
             assertThat(routes.revision()).as("revision without a change").isEqualTo(revisionBefore);
@@ -250,7 +250,7 @@ final class RouteWorld implements RouteEffects {
         return routes.revision();
     }
 
-    /** What has grown step by step shows the same as what is built from its copy at once. */
+    /** Checks that the incrementally built routes equal those restored from their snapshot. */
     void checkRebuilt() {
         Routes rebuilt = restored(routes.copy(64));
         sameLines(RoutePicture.routes(routes), RoutePicture.routes(rebuilt));
@@ -266,12 +266,13 @@ final class RouteWorld implements RouteEffects {
         sameLines(found, expected);
         assertThat(actual.brokerCount()).isEqualTo(model.brokers.size());
         for (RouteModel.Broker broker : model.brokers) {
-            assertThat(actual.dataVersion(broker.who().cluster(), broker.who().address()))
+            assertThat(actual.dataVersion(
+                            broker.identity().cluster(), broker.identity().address()))
                     .isEqualTo(broker.restored ? null : broker.version);
         }
     }
 
-    /** As an assertion on both would, but without the lines that agree. */
+    /** Asserts equality, and reports only the lines that differ. */
     private static void sameLines(List<String> found, List<String> expected) {
         List<String> missing = new ArrayList<>(expected);
         missing.removeAll(found);
@@ -296,7 +297,7 @@ final class RouteWorld implements RouteEffects {
         try {
             Routes fresh = routes();
             get(fresh.fence(Fences.of(model.fences)));
-            get(fresh.restore(WarmCopyReader.read(copy), PATIENCE));
+            get(fresh.restore(RouteSnapshotReader.read(copy), TIMEOUT));
             return fresh;
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -28,16 +28,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Routes whose writer is the test's own thread, and short words for events. */
+/** Routes whose writer is the test thread, with shorthand methods for events. */
 final class RoutesFixture implements RouteEffects {
     static final Duration SCAN = Duration.ofSeconds(1);
 
     final ManualClock clock = new ManualClock();
-    final List<MinBrokerIdChange> news = new ArrayList<>();
+    final List<MinBrokerIdChange> notifications = new ArrayList<>();
     final List<Long> closed = new ArrayList<>();
     final Set<Long> gone = new HashSet<>();
-    final List<Long> asked = new ArrayList<>();
-    final Map<Long, Long> heard = new HashMap<>();
+    final List<Long> probed = new ArrayList<>();
+    final Map<Long, Long> received = new HashMap<>();
     final Routes routes;
 
     RoutesFixture() {
@@ -54,7 +54,7 @@ final class RoutesFixture implements RouteEffects {
 
     @Override
     public void minBrokerIdChanged(MinBrokerIdChange change) {
-        news.add(change);
+        notifications.add(change);
     }
 
     @Override
@@ -64,28 +64,28 @@ final class RoutesFixture implements RouteEffects {
 
     @Override
     public void ask(long connectionId) {
-        asked.add(connectionId);
+        probed.add(connectionId);
     }
 
     @Override
     public long heardNanos(long connectionId, long otherwise) {
-        return heard.getOrDefault(connectionId, otherwise);
+        return received.getOrDefault(connectionId, otherwise);
     }
 
-    /** Something comes over a connection that is no answer. */
-    void hear(long connection) {
-        heard.put(connection, clock.monotonicNanos());
+    /** Simulates received data that is not a probe response. */
+    void receive(long connection) {
+        received.put(connection, clock.monotonicNanos());
     }
 
-    /** The answer to a question comes over a connection. */
-    void answer(long connection) {
-        hear(connection);
+    /** Simulates a probe response. */
+    void respond(long connection) {
+        receive(connection);
         get(routes.answered(connection));
     }
 
-    /** Registers over a connection, taking the fast path when it is open. */
+    /** Registers over a connection, on the fast path if possible. */
     RegistrationResult register(RegistrationHeader header, Registration registration, long connection) {
-        hear(connection);
+        receive(connection);
         ByteBuffer body = bytes(registration);
         RegistrationResult same = routes.unchanged(header, body, connection);
         return same != null ? same : registerSlowly(header, registration, connection);
@@ -160,7 +160,7 @@ final class RoutesFixture implements RouteEffects {
         return new Registration(new DataVersion(0, 1, counter), topics, Map.of(), List.of());
     }
 
-    /** A whole registration as a stock broker sends it: with its system topics. */
+    /** A complete registration with the system topics, as an Apache RocketMQ broker sends it. */
     static Registration whole(RegistrationHeader header, long counter, String... names) {
         List<String> all = new ArrayList<>(sentinels(header));
         all.addAll(List.of(names));

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class WarmCopyTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder = Path.of("unset");
+    private Path directory = Path.of("unset");
 
     private final RoutesFixture before = new RoutesFixture();
     private final RegistrationHeader a = master("a");
 
     @Test
-    void restartedServerAnswersAsBefore() {
+    void restartedServerServesTheSameRoutes() {
         before.register(a, mapped(topics(1, "orders", "st"), "a", "st"), 1);
         before.register(slave("a", 1), topics(1), 2);
         before.register(broker("c2", "b", 0, "b:1", null), topics(1, "orders"), 3);
@@ -63,7 +63,7 @@ class WarmCopyTest {
     }
 
     @Test
-    void ownPauseDoesNotShortenThePatienceWithRestoredBrokers() {
+    void serverPauseDoesNotShortenTheTimeoutOfRestoredBrokers() {
         before.register(a, topics(1, "orders"), 1);
         RoutesFixture after = new RoutesFixture();
         new WarmCopy(before.routes, file(), before.clock).saveIfChanged();
@@ -84,7 +84,7 @@ class WarmCopyTest {
 
         assertThat(after.routes.heartbeat("c1", "a:10911", 1)).isFalse();
         assertThat(after.routes.dataVersion("c1", "a:10911")).isNull();
-        after.pass(PATIENCE);
+        after.pass(TIMEOUT);
         assertThat(after.knows("orders")).isFalse();
     }
 
@@ -111,7 +111,7 @@ class WarmCopyTest {
     }
 
     @Test
-    void farewellOfARestoredBrokerIsHeard() {
+    void restoredBrokerCanUnregister() {
         before.register(a, topics(1, "orders"), 1);
         RoutesFixture after = restart();
 
@@ -121,7 +121,7 @@ class WarmCopyTest {
     }
 
     @Test
-    void knownTopicsAreAnsweredWhileTheServerWaitsAndOthersAreNot() {
+    void onlyRestoredTopicsAreServedDuringTheServiceWait() {
         before.register(a, topics(1, "orders"), 1);
         new WarmCopy(before.routes, file(), before.clock).saveIfChanged();
         RoutesFixture after = new RoutesFixture(new RouteSettings(
@@ -131,7 +131,7 @@ class WarmCopyTest {
                 Duration.ofSeconds(45),
                 RouteSettings.DEFAULT.defaultTimeout(),
                 Liveness.DEADLINES_ALONE));
-        new WarmCopy(after.routes, file(), after.clock).restore(PATIENCE);
+        new WarmCopy(after.routes, file(), after.clock).restore(TIMEOUT);
 
         assertThat(after.route("orders")).isEqualTo("a{0=a:10911} 4/6");
         assertThat(after.route("other")).isEqualTo("code 1");
@@ -140,10 +140,10 @@ class WarmCopyTest {
     }
 
     @Test
-    void copiesOfATableThatChangesAllTheTimeLeaveTimeBetweenThem() throws IOException {
+    void snapshotsOfABusyTableAreThrottled() throws IOException {
         FileOps slow = new SlowFiles(before.clock, Duration.ofMillis(100));
         WarmCopy copy =
-                new WarmCopy(before.routes, GenerationalFile.sealed(folder.resolve("r"), 2, slow), before.clock);
+                new WarmCopy(before.routes, GenerationalFile.sealed(directory.resolve("r"), 2, slow), before.clock);
         before.register(a, topics(1, "orders"), 1);
         copy.saveIfDue();
         assertThat(copy.age()).isEqualTo(Duration.ofMillis(100));
@@ -162,7 +162,7 @@ class WarmCopyTest {
     }
 
     @Test
-    void damagedCopyGivesWayToThePreviousOne() throws IOException {
+    void corruptSnapshotFallsBackToThePreviousOne() throws IOException {
         WarmCopy copy = new WarmCopy(before.routes, file(), before.clock);
         before.register(a, topics(1, "orders"), 1);
         copy.saveIfChanged();
@@ -173,32 +173,32 @@ class WarmCopyTest {
 
         RoutesFixture after = new RoutesFixture();
         WarmCopy loaded = new WarmCopy(after.routes, file(), after.clock);
-        loaded.restore(PATIENCE);
+        loaded.restore(TIMEOUT);
 
         assertThat(after.routes.topics()).containsExactly("orders");
         assertThat(loaded.damagedFiles()).isEqualTo(1);
     }
 
     @Test
-    void nothingUsableStartsEmptyAndSaysSo() throws IOException {
+    void unusableSnapshotStartsEmptyAndCountsAFailure() throws IOException {
         file().write("{\"format\":\"pharos-routes\",\"version\":99}".getBytes(StandardCharsets.UTF_8));
         RoutesFixture after = new RoutesFixture();
         WarmCopy copy = new WarmCopy(after.routes, file(), after.clock);
 
-        copy.restore(PATIENCE);
+        copy.restore(TIMEOUT);
 
         assertThat(after.routes.groups()).isEmpty();
         assertThat(copy.failures()).isEqualTo(1);
     }
 
     @Test
-    void anyPrefixOfACopyIsRefusedWithoutHarm() throws IOException {
+    void truncatedSnapshotIsRejected() throws IOException {
         before.register(a, mapped(topics(1, "orders", "st"), "a", "st"), 1);
         byte[] whole = before.routes.copy(64);
-        assertThat(WarmCopyReader.read(whole)).hasSize(1);
+        assertThat(RouteSnapshotReader.read(whole)).hasSize(1);
         for (int length = 0; length < whole.length - 1; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            assertThatThrownBy(() -> WarmCopyReader.read(cut)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> RouteSnapshotReader.read(cut)).isInstanceOf(IOException.class);
         }
     }
 
@@ -227,13 +227,13 @@ class WarmCopyTest {
         after.register(a, topics(1, "orders"), 1);
         assertThat(after.routes.restoredBrokerCount()).isEqualTo(2);
         assertThat(after.routes.restoredGroupCount()).isEqualTo(1);
-        after.pass(PATIENCE);
+        after.pass(TIMEOUT);
         assertThat(after.routes.restoredBrokerCount()).isZero();
         assertThat(after.routes.restoredGroupCount()).isZero();
     }
 
     @Test
-    void theCopyAgesOnlyWhileItMayBeBehindTheRoutes() throws IOException {
+    void snapshotAgesOnlyWhileItMayBeStale() throws IOException {
         WarmCopy copy = new WarmCopy(before.routes, file(), before.clock);
         before.clock.advance(Duration.ofSeconds(5));
         assertThat(copy.age()).isEqualTo(Duration.ofSeconds(5));
@@ -245,8 +245,8 @@ class WarmCopyTest {
         copy.saveIfChanged();
         assertThat(copy.age()).isZero();
 
-        Files.move(folder, folder.resolveSibling(folder.getFileName() + "-moved"));
-        Files.writeString(folder, "in the way");
+        Files.move(directory, directory.resolveSibling(directory.getFileName() + "-moved"));
+        Files.writeString(directory, "in the way");
         before.register(a, topics(2, "orders", "bills"), 1);
         before.clock.advance(Duration.ofSeconds(7));
         before.clock.jumpWallTo(0);
@@ -256,14 +256,14 @@ class WarmCopyTest {
     }
 
     @Test
-    void aRestoredCopyIsAsYoungAsItsStart() throws IOException {
+    void restoredSnapshotHasAgeZero() throws IOException {
         before.register(a, topics(1, "orders"), 1);
         new WarmCopy(before.routes, file(), before.clock).saveIfChanged();
         RoutesFixture after = new RoutesFixture();
         WarmCopy copy = new WarmCopy(after.routes, file(), after.clock);
         after.clock.advance(Duration.ofSeconds(5));
 
-        copy.restore(PATIENCE);
+        copy.restore(TIMEOUT);
 
         assertThat(copy.age()).isZero();
     }
@@ -271,21 +271,21 @@ class WarmCopyTest {
     private RoutesFixture restart() {
         new WarmCopy(before.routes, file(), before.clock).saveIfChanged();
         RoutesFixture after = new RoutesFixture();
-        new WarmCopy(after.routes, file(), after.clock).restore(PATIENCE);
+        new WarmCopy(after.routes, file(), after.clock).restore(TIMEOUT);
         return after;
     }
 
     private GenerationalFile file() {
-        return GenerationalFile.sealed(folder.resolve("routes.json"), 3, FileOps.system());
+        return GenerationalFile.sealed(directory.resolve("routes.json"), 3, FileOps.system());
     }
 
     private List<Path> files() throws IOException {
-        try (var paths = Files.list(folder)) {
+        try (var paths = Files.list(directory)) {
             return paths.sorted().toList();
         }
     }
 
-    /** A disk that takes its time for each write. */
+    /** A disk on which each write takes the given time. */
     private record SlowFiles(ManualClock clock, Duration write) implements FileOps {
         @Override
         public void writeAndSync(Path file, byte[] content) throws IOException {

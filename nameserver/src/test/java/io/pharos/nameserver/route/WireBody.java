@@ -9,13 +9,13 @@ import java.util.List;
 /**
  * A registration as it comes off the wire.
  *
- * @param form how it is written
- * @param bytes of the body
+ * @param form its encoding
+ * @param bytes the body
  */
 record WireBody(Form form, ByteBuffer bytes) {
     static final List<Form> FORMS = List.of(Form.values());
 
-    /** The forms that stock brokers send. */
+    /** The encodings that Apache RocketMQ brokers send. */
     enum Form {
         PLAIN,
         DEFLATED,
@@ -26,9 +26,9 @@ record WireBody(Form form, ByteBuffer bytes) {
     }
 
     /**
-     * Writes one.
+     * Encodes a registration.
      *
-     * @param millis that a stock broker stamps into the plain form
+     * @param millis the timestamp that an Apache RocketMQ broker puts into the plain form
      */
     static WireBody of(Form form, Registration registration, long millis) {
         byte[] bytes = switch (form) {
@@ -39,7 +39,7 @@ record WireBody(Form form, ByteBuffer bytes) {
         return new WireBody(form, ByteBuffer.wrap(bytes));
     }
 
-    /** Reads it with nothing known of the broker. */
+    /** Decodes the body without a cached previous body. */
     Registration decode() {
         return RegistrationCodec.decode(version(), form == Form.DEFLATED, bytes);
     }

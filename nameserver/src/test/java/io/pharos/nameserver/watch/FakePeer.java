@@ -25,14 +25,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** A watching connection without a socket: takes pushes at once, or when the test says so. Thread-safe. */
+/** A watching connection without a socket. It reads pushes immediately or when the test says so. Thread-safe. */
 final class FakePeer implements Connection {
     private final long id;
     private final ConnectionListener listener;
     private final Deque<CompletableFuture<Void>> untaken = new ArrayDeque<>();
     private final Map<String, RouteStates.One> known = new TreeMap<>();
     private final Map<String, Long> pushed = new HashMap<>();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
     private final Executor taking;
     private int pushes;
@@ -44,9 +44,9 @@ final class FakePeer implements Connection {
     }
 
     /**
-     * A peer.
+     * Creates a peer.
      *
-     * @param taking where it takes pushes
+     * @param taking the executor on which it reads pushes
      */
     FakePeer(long id, ConnectionListener listener, Executor taking) {
         this.id = id;
@@ -54,12 +54,12 @@ final class FakePeer implements Connection {
         this.taking = taking;
     }
 
-    /** Takes the answer to a watch list. */
-    synchronized void takeAnswer(ByteBuffer body) {
+    /** Processes the response to a watch request. */
+    synchronized void acceptResponse(ByteBuffer body) {
         RouteStates.decode(body).forEach(this::apply);
     }
 
-    /** Takes a push; those of a topic come in rising order. */
+    /** Processes a push. The pushes for a topic must have increasing revisions. */
     private void takePush(ByteBuffer body) {
         for (RouteStates.One one : RouteStates.decode(body)) {
             Long before = pushed.put(one.topic(), numberOf(one));
@@ -70,13 +70,13 @@ final class FakePeer implements Connection {
         }
     }
 
-    /** As a client does: an answer and a push may overtake each other, so what is older is dropped. */
+    /** Drops older states as a client does, because a response and a push may overtake each other. */
     private void apply(RouteStates.One one) {
         RouteStates.One before = known.get(one.topic());
         if (one.state() != RouteStates.State.UNCHANGED && (before == null || numberOf(one) >= numberOf(before))) {
             known.put(one.topic(), one);
         }
-        heard.add(text(one));
+        received.add(text(one));
     }
 
     private static long numberOf(RouteStates.One one) {
@@ -97,12 +97,12 @@ final class FakePeer implements Connection {
                 };
     }
 
-    /** What was heard since the last time that this was asked. */
-    synchronized List<String> news() {
+    /** Returns the updates received since the last call. */
+    synchronized List<String> updates() {
         assertThat(wrong).isEmpty();
-        List<String> news = List.copyOf(heard);
-        heard.clear();
-        return news;
+        List<String> updates = List.copyOf(received);
+        received.clear();
+        return updates;
     }
 
     synchronized String revisionOf(String topic) {
@@ -110,12 +110,12 @@ final class FakePeer implements Connection {
         return one == null ? "nothing" : one.revision();
     }
 
-    /** From now on pushes are taken one by one by {@link #takeOne}. */
+    /** From now on, each push is read only by a call to {@link #takeOne}. */
     synchronized void becomeSlow() {
         slow = true;
     }
 
-    /** From now on pushes are taken at once, and so are those that wait. */
+    /** Reads the pending pushes, and all later ones immediately. */
     void becomeFast() {
         int waiting;
         synchronized (this) {
@@ -127,7 +127,7 @@ final class FakePeer implements Connection {
         }
     }
 
-    /** Knows what another one knew. */
+    /** Copies the known route states of another peer. */
     void remember(FakePeer other) {
         Map<String, RouteStates.One> theirs;
         synchronized (other) {

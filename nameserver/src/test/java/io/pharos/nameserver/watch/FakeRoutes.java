@@ -39,7 +39,7 @@ final class FakeRoutes implements RouteSource {
 
     private record Value(long number, @Nullable String broker) {}
 
-    /** The topic is on this broker alone; null for nowhere. */
+    /** Puts the topic on only this broker, or removes it for null. */
     void set(String topic, @Nullable String broker) {
         values.put(topic, new Value(++number, broker));
         listener.accept(topic);

@@ -23,25 +23,25 @@ class RouteWatchTest {
     private final FakePeer peer = server.connect();
 
     @Test
-    void aWatcherHearsWhatIsAndThenEachChange() {
+    void watcherReceivesTheCurrentStateAndThenEachChange() {
         server.routes.set("orders", "a");
 
         assertThat(server.watch(peer, "orders", "bills")).containsExactly("orders a", "bills absent");
 
         server.routes.set("bills", "b");
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
         server.pass();
-        assertThat(peer.news()).containsExactly("bills b");
+        assertThat(peer.updates()).containsExactly("bills b");
         server.routes.set("orders", null);
         server.pass();
-        assertThat(peer.news()).containsExactly("orders absent");
+        assertThat(peer.updates()).containsExactly("orders absent");
         server.routes.set("others", "a");
         server.pass();
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
     }
 
     @Test
-    void aBurstIsToldOnceAsItIsInTheEnd() {
+    void burstIsPushedOnceWithItsFinalState() {
         server.watch(peer, "orders", "bills", "quiet");
         for (int i = 0; i < 10; i++) {
             server.routes.set("orders", "a" + i);
@@ -49,31 +49,31 @@ class RouteWatchTest {
         }
         server.pass();
 
-        assertThat(peer.news()).containsExactly("orders a9", "bills b9");
+        assertThat(peer.updates()).containsExactly("orders a9", "bills b9");
         assertThat(server.watch.pushes()).isEqualTo(1);
         assertThat(server.watch.coalesced()).isEqualTo(18);
     }
 
     @Test
-    void theFirstChangeIsToldAtOnceAndThoseThatFollowTogether() {
+    void firstChangeIsPushedImmediatelyAndLaterOnesAreCoalesced() {
         server.watch(peer, "orders");
         server.routes.set("orders", "a");
         server.scheduler.advance(Duration.ZERO);
-        assertThat(peer.news()).containsExactly("orders a");
+        assertThat(peer.updates()).containsExactly("orders a");
 
         server.routes.set("orders", "b");
         server.scheduler.advance(Duration.ofMillis(19));
         server.routes.set("orders", "c");
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
         server.scheduler.advance(Duration.ofMillis(1));
-        assertThat(peer.news()).containsExactly("orders c");
+        assertThat(peer.updates()).containsExactly("orders c");
 
         server.scheduler.advance(Duration.ofMillis(12));
         server.routes.set("orders", "d");
         server.scheduler.advance(Duration.ofMillis(7));
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
         server.scheduler.advance(Duration.ofMillis(1));
-        assertThat(peer.news()).containsExactly("orders d");
+        assertThat(peer.updates()).containsExactly("orders d");
     }
 
     @Test
@@ -82,26 +82,26 @@ class RouteWatchTest {
         peer.becomeSlow();
         server.routes.set("orders", "a0");
         server.pass();
-        assertThat(peer.news()).containsExactly("orders a0");
+        assertThat(peer.updates()).containsExactly("orders a0");
         for (int i = 1; i < 10; i++) {
             server.routes.set("orders", "a" + i);
             server.routes.set("bills", "b" + i);
             server.pass();
-            assertThat(peer.news()).isEmpty();
+            assertThat(peer.updates()).isEmpty();
         }
         server.routes.set("bills", null);
         server.pass();
 
         peer.takeOne();
 
-        assertThat(peer.news()).containsExactly("orders a9", "bills absent");
+        assertThat(peer.updates()).containsExactly("orders a9", "bills absent");
         peer.takeOne();
         assertThat(peer.untaken()).isZero();
         assertThat(server.watch.pendingBytes()).isZero();
     }
 
     @Test
-    void whoComesBackHearsOnlyWhatHasChanged() {
+    void reconnectedClientReceivesOnlyChangedRoutes() {
         server.routes.set("orders", "a");
         server.routes.set("bills", "a");
         server.watch(peer, "orders", "bills", "absent");
@@ -120,11 +120,11 @@ class RouteWatchTest {
 
         server.routes.set("orders", "c");
         server.pass();
-        assertThat(again.news()).containsExactly("orders c");
+        assertThat(again.updates()).containsExactly("orders c");
     }
 
     @Test
-    void aRevisionOfAnotherRunOrOfNothingIsNoReasonToBeSilent() {
+    void unknownRevisionGetsTheFullState() {
         server.routes.set("orders", "a");
         for (String held : new String[] {"other-1", "run-7", "run-1-u", "", "nonsense"}) {
             assertThat(server.resume(server.connect(), "orders", held)).containsExactly("orders a");
@@ -140,31 +140,31 @@ class RouteWatchTest {
         assertThat(server.watch.subscriptions()).isEqualTo(1);
         server.routes.set("orders", "a");
         server.pass();
-        assertThat(peer.news()).containsExactly("orders a");
+        assertThat(peer.updates()).containsExactly("orders a");
         assertThat(server.watch(peer, "orders")).isEqualTo(List.of("orders a"));
     }
 
     @Test
-    void whatIsNoLongerWatchedIsNotTold() {
+    void unwatchedTopicsAreNotPushed() {
         server.watch(peer, "orders", "bills");
         server.routes.set("orders", "a");
         server.watch.unwatch(peer, List.of("orders", "never"));
         server.routes.set("orders", "b");
         server.routes.set("bills", "b");
         server.pass();
-        assertThat(peer.news()).containsExactly("bills b");
+        assertThat(peer.updates()).containsExactly("bills b");
         assertThat(server.watch.subscriptions()).isEqualTo(1);
 
         server.watch.unwatchAll(peer);
         server.routes.set("bills", "c");
         server.pass();
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
         assertThat(server.watch.subscriptions()).isZero();
         assertThat(server.watch.watchers()).isZero();
         server.watch(peer, "bills");
         server.routes.set("bills", "d");
         server.pass();
-        assertThat(peer.news()).containsExactly("bills d");
+        assertThat(peer.updates()).containsExactly("bills d");
     }
 
     @Test
@@ -176,8 +176,8 @@ class RouteWatchTest {
         peer.close();
         server.pass();
 
-        assertThat(peer.news()).isEmpty();
-        assertThat(other.news()).containsExactly("orders a");
+        assertThat(peer.updates()).isEmpty();
+        assertThat(other.updates()).containsExactly("orders a");
         assertThat(server.watch.watchers()).isEqualTo(1);
         assertThat(server.watch.subscriptions()).isEqualTo(1);
     }
@@ -194,7 +194,7 @@ class RouteWatchTest {
     }
 
     @Test
-    void anEmptyListIsASignOfLifeAndWatchesNothing() {
+    void emptyListSucceedsAndWatchesNothing() {
         assertThat(server.watch(peer)).isEmpty();
         assertThat(server.watch.watchers()).isZero();
     }
@@ -270,7 +270,7 @@ class RouteWatchTest {
                 .hasMessageContaining("watchMaxBytes");
         small.routes.set("a", "x");
         small.pass();
-        assertThat(far.news()).containsExactly("a x");
+        assertThat(far.updates()).containsExactly("a x");
         small.watch(far, "a");
         assertThat(small.watch.heldBytes()).isEqualTo(110 + 201);
         far.close();
@@ -278,7 +278,7 @@ class RouteWatchTest {
     }
 
     @Test
-    void aNameThatNoTopicCanHaveIsRefusedAndNothingIsWatched() {
+    void invalidTopicNameRejectsTheWholeList() {
         assertThatThrownBy(() -> server.watch(peer, "orders", "a\nb"))
                 .isInstanceOf(RequestFailed.class)
                 .hasMessageStartingWith("WATCH_ROUTES refused: topic [a?b]");
@@ -287,33 +287,33 @@ class RouteWatchTest {
     }
 
     @Test
-    void nothingIsSaidOfTopicsBeforeTheServerIsReady() {
+    void watchIsRejectedBeforeTheServerIsReady() {
         server.routes.ready = false;
         assertThatThrownBy(() -> server.watch(peer, "orders")).hasMessage("name server not ready");
         assertThat(server.watch.subscriptions()).isZero();
     }
 
     @Test
-    void aChangeWhileTheFirstStateIsReadIsTold() {
+    void changeDuringTheFirstReadIsPushed() {
         server.routes.whileReading = () -> server.routes.set("orders", "b");
         assertThat(server.watch(peer, "orders")).containsExactly("orders absent");
         server.pass();
-        assertThat(peer.news()).containsExactly("orders b");
+        assertThat(peer.updates()).containsExactly("orders b");
     }
 
     @Test
-    void aChangeWhileAPushIsMadeIsTold() {
+    void changeDuringAPushIsPushed() {
         server.watch(peer, "orders");
         server.routes.set("orders", "a");
         server.routes.whileReading = () -> server.routes.set("orders", "b");
         server.scheduler.advance(Duration.ZERO);
-        assertThat(peer.news()).containsExactly("orders a");
+        assertThat(peer.updates()).containsExactly("orders a");
         server.pass();
-        assertThat(peer.news()).containsExactly("orders b");
+        assertThat(peer.updates()).containsExactly("orders b");
     }
 
     @Test
-    void anEndWhileAStateIsReadLeavesNothingBehind() {
+    void disconnectDuringAReadLeavesNoSubscription() {
         server.routes.whileReading = peer::close;
         server.watch.watch(
                 peer,
@@ -323,28 +323,28 @@ class RouteWatchTest {
         assertThat(server.watch.watchers()).isZero();
         server.routes.set("orders", "a");
         server.pass();
-        assertThat(peer.news()).isEmpty();
+        assertThat(peer.updates()).isEmpty();
     }
 
     @Test
-    void whatDoesNotFitTheAnswerIsPushed() {
+    void routesThatDoNotFitTheResponseArePushed() {
         String[] topics = new String[40];
         for (int i = 0; i < topics.length; i++) {
             topics[i] = "t" + i;
             server.routes.set(topics[i], "b" + i + "x".repeat(20_000));
         }
-        Set<String> heard = new HashSet<>(server.watch(peer, topics));
-        assertThat(heard).hasSizeBetween(1, 39);
+        Set<String> received = new HashSet<>(server.watch(peer, topics));
+        assertThat(received).hasSizeBetween(1, 39);
 
         server.pass();
 
-        heard.addAll(peer.news());
-        assertThat(heard).hasSize(40);
+        received.addAll(peer.updates());
+        assertThat(received).hasSize(40);
         assertThat(server.watch.pushes()).isGreaterThan(1);
     }
 
     @Test
-    void pushesWaitWhileTooManyBytesAreUnderWay() {
+    void pushesWaitWhileTooManyBytesAreInFlight() {
         WatchFixture narrow = new WatchFixture(limits(10, 100, 1));
         FakePeer slow = narrow.connect();
         FakePeer other = narrow.connect();
@@ -355,25 +355,25 @@ class RouteWatchTest {
         narrow.watch(third, "bills");
         narrow.routes.set("orders", "a");
         narrow.pass();
-        assertThat(slow.news()).containsExactly("orders a");
+        assertThat(slow.updates()).containsExactly("orders a");
         narrow.routes.set("orders", "b");
         narrow.routes.set("bills", "b");
         narrow.pass();
-        assertThat(other.news()).isEmpty();
-        assertThat(third.news()).isEmpty();
+        assertThat(other.updates()).isEmpty();
+        assertThat(third.updates()).isEmpty();
         assertThat(narrow.watch.pendingBytes()).isPositive();
 
         slow.takeOne();
 
-        assertThat(slow.news()).containsExactly("orders b");
+        assertThat(slow.updates()).containsExactly("orders b");
         slow.takeOne();
-        assertThat(other.news()).containsExactly("orders b", "bills b");
-        assertThat(third.news()).containsExactly("bills b");
+        assertThat(other.updates()).containsExactly("orders b", "bills b");
+        assertThat(third.updates()).containsExactly("bills b");
         assertThat(narrow.watch.pendingBytes()).isZero();
     }
 
     @Test
-    void aCrowdThatTakesNoPushLeavesAFewLines() {
+    void stuckWatcherLogsAreRateLimited() {
         int crowd = 60;
         try (LogLines lines = new LogLines(RouteWatch.class.getName())) {
             WatchFixture wide = new WatchFixture();
@@ -393,7 +393,7 @@ class RouteWatchTest {
     }
 
     @Test
-    void whoTakesNoPushForTooLongIsClosedAndMakesRoom() {
+    void stuckWatcherIsClosedAndReleasesItsBudget() {
         WatchFixture narrow = new WatchFixture(limits(10, 100, 1));
         FakePeer stuck = narrow.connect();
         FakePeer other = narrow.connect();
@@ -410,23 +410,23 @@ class RouteWatchTest {
 
         assertThat(stuck.isOpen()).isFalse();
         assertThat(other.isOpen()).isTrue();
-        assertThat(other.news()).containsExactly("orders a");
+        assertThat(other.updates()).containsExactly("orders a");
         assertThat(narrow.watch.stuck()).isEqualTo(1);
         assertThat(narrow.watch.watchers()).isEqualTo(1);
         assertThat(narrow.watch.pendingBytes()).isZero();
     }
 
     @Test
-    void eachHearsItsOwnDialect() {
+    void eachWatcherReceivesItsOwnDialect() {
         FakePeer old = server.connect();
         server.watch(peer, "orders");
-        old.takeAnswer(ByteBuffer.wrap(server.watch.watch(
+        old.acceptResponse(ByteBuffer.wrap(server.watch.watch(
                 old, new WatchList(Map.of("orders", Optional.empty())), topic -> new RouteQuery(topic, false, null))));
         server.routes.set("orders", "a");
         server.pass();
 
-        assertThat(peer.news()).containsExactly("orders a");
-        assertThat(old.news()).containsExactly("orders absent", "orders a");
+        assertThat(peer.updates()).containsExactly("orders a");
+        assertThat(old.updates()).containsExactly("orders absent", "orders a");
         assertThat(old.revisionOf("orders")).isEqualTo(peer.revisionOf("orders") + "-u");
         byte[] again = server.watch.watch(
                 old, new WatchList(Map.of("orders", Optional.empty())), topic -> new RouteQuery(topic, false, null));

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A writer, the timer, peers and their ends at once: when all is quiet, everybody knows what is so. */
+/** Runs the writer, the timer, clients and disconnects concurrently. In the end, every client must be up to date. */
 class WatchConcurrencyTest {
     private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");
     private static final int ROUNDS = 1_500;
     private static final int CHANGES = 40;
     private static final int ACTIONS = 15;
     private static final int CLIENTS = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final EventLoop timer = new EventLoop("test-timer");
     private final EventLoop takers = new EventLoop("test-takers");
@@ -77,7 +77,7 @@ class WatchConcurrencyTest {
         List<Client> all =
                 clients.stream().flatMap(client -> client.join().stream()).toList();
         becomeQuiet(watchOf(watch));
-        awaitNews(all, routes);
+        awaitUpdates(all, routes);
 
         int watched = 0;
         for (Client client : all) {
@@ -99,7 +99,9 @@ class WatchConcurrencyTest {
         return watch;
     }
 
-    /** What is under way goes on by tasks of the timer and the takers: when a turn of both begins no push, none waits. */
+    /**
+     * Pushes advance through tasks of the timer and the readers. If a round of both starts no push, none is pending.
+     */
     private void becomeQuiet(RouteWatch watch) {
         long before;
         do {
@@ -110,9 +112,9 @@ class WatchConcurrencyTest {
         } while (watch.pendingBytes() > 0 || watch.pushes() > before);
     }
 
-    /** A push may be between two threads when all looks quiet; one that is lost never comes, however long one waits. */
-    private static void awaitNews(List<Client> clients, FakeRoutes routes) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    /** A push may be between two threads while all seems idle, so wait. A lost push never arrives. */
+    private static void awaitUpdates(List<Client> clients, FakeRoutes routes) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0 && !clients.stream().allMatch(client -> client.knows(routes))) {
             Thread.onSpinWait();
         }
@@ -170,7 +172,7 @@ class WatchConcurrencyTest {
                 list.put(topic, resuming ? Optional.of(peer.revisionOf(topic)) : Optional.empty());
             }
             watched.addAll(topics);
-            peer.takeAnswer(ByteBuffer.wrap(
+            peer.acceptResponse(ByteBuffer.wrap(
                     watch.watch(peer, new WatchList(list), topic -> new RouteQuery(topic, true, null))));
         }
 
@@ -179,7 +181,7 @@ class WatchConcurrencyTest {
             watched.remove(topic);
         }
 
-        /** Its connection ends, by itself or while it watches more, and it comes back with what it knows. */
+        /** Disconnects, optionally during a watch request, and reconnects with the known revisions. */
         void reconnect(boolean whileWatching) {
             FakePeer old = peer;
             CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
@@ -200,7 +202,7 @@ class WatchConcurrencyTest {
         }
 
         void check(FakeRoutes routes) {
-            peer.news();
+            peer.updates();
             for (String topic : watched) {
                 assertThat(peer.revisionOf(topic)).as(topic).isEqualTo(routes.revision(topic));
             }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Route watch over routes, time and connections of the test's own. */
+/** A route watch with fake routes, time and connections. */
 final class WatchFixture {
     static final Duration COALESCING = Duration.ofMillis(20);
 
@@ -38,7 +38,7 @@ final class WatchFixture {
         return new FakePeer(++connections, watch);
     }
 
-    /** Watches topics of which nothing is known, and hears of them what the answer says. */
+    /** Watches topics without known revisions, and returns the states in the response. */
     List<String> watch(FakePeer peer, String... topics) {
         Map<String, Optional<String>> list = new LinkedHashMap<>();
         for (String topic : topics) {
@@ -60,12 +60,12 @@ final class WatchFixture {
     }
 
     private List<String> watch(FakePeer peer, Map<String, Optional<String>> list, @Nullable String zone) {
-        peer.takeAnswer(
+        peer.acceptResponse(
                 ByteBuffer.wrap(watch.watch(peer, new WatchList(list), topic -> new RouteQuery(topic, true, zone))));
-        return peer.news();
+        return peer.updates();
     }
 
-    /** So much time passes that what has changed is told. */
+    /** Advances the time until pending changes are pushed. */
     void pass() {
         scheduler.advance(COALESCING);
     }

@@ -20,22 +20,22 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /**
- * Any sequence of changes, subscriptions, ends and pauses of peers: pushes are never older than what was said, a peer
- * that reads hears at most one for each time that changes were collected, and then everybody knows what is so.
+ * Checks random sequences of changes, subscriptions, disconnects and pauses. A push is never older than an earlier one,
+ * a reading client gets at most one push per coalescing interval, and in the end every client is up to date.
  */
 @Tag(Tags.SCALED)
 class WatchProperties {
     private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3");
 
     @Property(tries = 500)
-    void everybodyKnowsWhatIsSoInTheEnd(@ForAll("steps") List<Step> steps) {
+    void allClientsAreEventuallyUpToDate(@ForAll("steps") List<Step> steps) {
         WatchFixture server = new WatchFixture();
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             clients.add(new Client(server));
         }
         for (Step step : steps) {
-            Client client = clients.get(step.who());
+            Client client = clients.get(step.subject());
             String topic = TOPICS.get(step.topic());
             switch (step.kind()) {
                 case CHANGE -> server.routes.set(topic, step.value() == 0 ? null : "b" + step.value());
@@ -47,14 +47,14 @@ class WatchProperties {
                 case PASS -> {
                     clients.forEach(Client::countPushes);
                     server.pass();
-                    clients.forEach(Client::hasHeardOnceAtMost);
+                    clients.forEach(Client::assertAtMostOnePush);
                 }
                 default -> throw new AssertionError(step);
             }
         }
         server.pass();
         clients.forEach(client -> client.peer.becomeFast());
-        clients.forEach(Client::knowsAll);
+        clients.forEach(Client::assertUpToDate);
         assertThat(server.watch.pendingBytes()).isZero();
         clients.forEach(client -> client.peer.close());
         assertThat(server.watch.subscriptions()).isZero();
@@ -90,8 +90,8 @@ class WatchProperties {
         PASS
     }
 
-    /** What happens; the numbers choose among what there is. */
-    record Step(Kind kind, int who, int topic, int value) {}
+    /** An event. The numbers select among the available choices. */
+    record Step(Kind kind, int subject, int topic, int value) {}
 
     private static final class Client {
         private final WatchFixture server;
@@ -115,7 +115,7 @@ class WatchProperties {
             watched.remove(topic);
         }
 
-        /** What has not changed is not told again. */
+        /** Unchanged routes must not be sent again. */
         void reconnect() {
             FakePeer old = peer;
             old.close();
@@ -127,24 +127,24 @@ class WatchProperties {
                 list.put(topic, Optional.of(old.revisionOf(topic)));
                 current += old.revisionOf(topic).equals(server.routes.revision(topic)) ? 1 : 0;
             }
-            assertThat(server.watch(peer, list).stream().filter(news -> news.endsWith(" unchanged")))
+            assertThat(server.watch(peer, list).stream().filter(updates -> updates.endsWith(" unchanged")))
                     .hasSize(current);
-            knowsAll();
+            assertUpToDate();
         }
 
         void countPushes() {
             pushes = peer.pushes();
         }
 
-        void hasHeardOnceAtMost() {
+        void assertAtMostOnePush() {
             assertThat(peer.pushes() - pushes).isLessThanOrEqualTo(1);
             if (peer.untaken() == 0) {
-                knowsAll();
+                assertUpToDate();
             }
         }
 
-        void knowsAll() {
-            peer.news();
+        void assertUpToDate() {
+            peer.updates();
             for (String topic : watched) {
                 assertThat(peer.revisionOf(topic)).as(topic).isEqualTo(server.routes.revision(topic));
             }

@@ -13,10 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one broker group has registered: queue data and static mapping by topic. Equal queue data are one object. Owned
- * by the route writer.
+ * The topics that one broker group has registered, with queue data and static mappings. Equal queue data share one
+ * object. Owned by the route writer.
  */
-final class HeldTopics {
+final class RegisteredTopics {
     private static final int MAX_SHARED = 1024;
 
     private final String brokerName;
@@ -24,7 +24,7 @@ final class HeldTopics {
     private final Map<String, QueueMapping> mappings = new HashMap<>();
     private final Map<QueueData, QueueData> shared = new HashMap<>();
 
-    HeldTopics(String brokerName) {
+    RegisteredTopics(String brokerName) {
         this.brokerName = brokerName;
     }
 
@@ -49,27 +49,27 @@ final class HeldTopics {
         return mappings.get(topic);
     }
 
-    /** The topics of a registration that are not held as it has them. */
-    List<TopicConfig> news(Registration registration) {
-        List<TopicConfig> news = new ArrayList<>();
+    /** Returns the topics of a registration that are new or differ from the stored ones. */
+    List<TopicConfig> changedTopics(Registration registration) {
+        List<TopicConfig> updated = new ArrayList<>();
         for (TopicConfig config : registration.topics().values()) {
             QueueData old = queues.get(config.name());
             if (old == null || !same(old, config)) {
-                news.add(config);
+                updated.add(config);
             }
         }
-        return news;
+        return updated;
     }
 
     /**
-     * Takes over what a registration names; what it doesn't name stays.
+     * Merges a registration. Topics that it does not list are kept.
      *
-     * @param news of that registration
+     * @param updated the new or changed topics of that registration
      */
-    Changes merge(Registration registration, List<TopicConfig> news, RouteView view) {
+    Changes merge(Registration registration, List<TopicConfig> updated, RouteView view) {
         Set<String> changed = new HashSet<>();
         Set<String> added = new HashSet<>();
-        for (TopicConfig config : news) {
+        for (TopicConfig config : updated) {
             String name = view.canonical(config.name());
             if (!queues.containsKey(name)) {
                 added.add(name);
@@ -87,7 +87,7 @@ final class HeldTopics {
         return new Changes(changed, added);
     }
 
-    /** Whether that is a change. */
+    /** Returns whether the entry changed. */
     boolean put(String topic, QueueData queue) {
         if (shared.size() >= MAX_SHARED) {
             shared.clear();
@@ -109,7 +109,7 @@ final class HeldTopics {
         mappings.remove(topic);
     }
 
-    /** What is held and not among these names, which must all be held. */
+    /** Returns the stored topics that are not in {@code names}. All of {@code names} must be stored. */
     Set<String> missingFrom(Set<String> names) {
         if (names.size() == queues.size()) {
             return Set.of();
@@ -123,7 +123,7 @@ final class HeldTopics {
         return missing;
     }
 
-    /** What has a static mapping and is named by the registration without one. */
+    /** Returns the topics that have a static mapping but are listed in the registration without one. */
     Set<String> unmappedBy(Registration registration) {
         Set<String> unmapped = new HashSet<>();
         for (String topic : mappings.keySet()) {
@@ -148,10 +148,10 @@ final class HeldTopics {
     }
 
     /**
-     * What a registration changed.
+     * The changes that a registration made.
      *
-     * @param topics whose entry differs now, {@code added} included
-     * @param added topics that were not held before
+     * @param topics the topics whose entry changed, including {@code added}
+     * @param added the new topics
      */
     record Changes(Set<String> topics, Set<String> added) {}
 }

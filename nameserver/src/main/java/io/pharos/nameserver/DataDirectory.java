@@ -7,31 +7,34 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The folder of one running name server: no second one may use it. The lock ends with the process at the latest. */
-final class DataFolder implements AutoCloseable {
+/**
+ * The data directory of a running name server, locked against use by a second one. The lock is released at the latest
+ * when the process exits.
+ */
+final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final FolderLock lock;
 
-    private DataFolder(Path path, FolderLock lock) {
+    private DataDirectory(Path path, FolderLock lock) {
         this.path = path;
         this.lock = lock;
     }
 
     /**
-     * Creates the folder if need be and locks it.
+     * Creates the directory if necessary and locks it.
      *
-     * @throws IOException when it cannot be used; says which folder, why, and what to do
+     * @throws IOException if it cannot be used; the message names the directory, the reason and the remedy
      */
-    static DataFolder open(Path path) throws IOException {
+    static DataDirectory open(Path path) throws IOException {
         FolderLock lock;
         try {
             Files.createDirectories(path);
             lock = FolderLock.take(path);
-        } catch (FileAlreadyExistsException noFolder) {
+        } catch (FileAlreadyExistsException notDirectory) {
             throw new IOException(
-                    "data directory " + path + " cannot be created: " + noFolder.getFile()
+                    "data directory " + path + " cannot be created: " + notDirectory.getFile()
                             + " is not a directory; give another directory with --data",
-                    noFolder);
+                    notDirectory);
         } catch (FileSystemException failure) {
             throw new IOException(
                     "data directory " + path + " cannot be used ("
@@ -48,14 +51,14 @@ final class DataFolder implements AutoCloseable {
             throw new IOException("data directory " + path
                     + " is in use by another name server; stop it or give another directory with --data");
         }
-        return new DataFolder(path, lock);
+        return new DataDirectory(path, lock);
     }
 
     Path path() {
         return path;
     }
 
-    /** Lets others use it. */
+    /** Releases the lock. */
     @Override
     public void close() throws IOException {
         lock.close();

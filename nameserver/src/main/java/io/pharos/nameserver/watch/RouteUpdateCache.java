@@ -10,38 +10,38 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes news once for all watchers that ask the same. What is kept is bounded in bytes. Thread-safe. */
-final class NewsRoom {
+/** Encodes a route update once for all watchers with the same query. The cache is bounded in bytes. Thread-safe. */
+final class RouteUpdateCache {
     private static final int ENTRY_BYTES = 200;
 
     private final RouteSource source;
-    private final Cache<RouteQuery, News> kept;
+    private final Cache<RouteQuery, RouteUpdate> cache;
 
-    NewsRoom(RouteSource source, long maxBytes) {
+    RouteUpdateCache(RouteSource source, long maxBytes) {
         this.source = source;
-        this.kept = Caffeine.newBuilder()
+        this.cache = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
-                .weigher((RouteQuery query, News news) -> 2 * news.entry().length + ENTRY_BYTES)
+                .weigher((RouteQuery query, RouteUpdate update) -> 2 * update.entry().length + ENTRY_BYTES)
                 .executor(Runnable::run)
                 .build();
     }
 
     /**
-     * What is so now.
+     * Returns the current state.
      *
-     * @param told revision of what the watcher was told last; null for nothing
+     * @param sentRevision the revision last sent to the watcher; null if there is none
      */
-    News now(RouteQuery query, @Nullable String told) {
-        Reply reply = source.current(query, told);
+    RouteUpdate now(RouteQuery query, @Nullable String sentRevision) {
+        Reply reply = source.current(query, sentRevision);
         String revision =
                 Objects.requireNonNull(GetRouteInfo.Answer.from(reply.ext()).revision(), "revision");
         if (reply.code() == ExtensionCodes.ROUTE_UNCHANGED) {
-            return News.of(query, revision, reply);
+            return RouteUpdate.of(query, revision, reply);
         }
-        News known = kept.getIfPresent(query);
+        RouteUpdate known = cache.getIfPresent(query);
         if (known == null || !known.revision().equals(revision)) {
-            known = News.of(query, revision, reply);
-            kept.put(query, known);
+            known = RouteUpdate.of(query, revision, reply);
+            cache.put(query, known);
         }
         return known;
     }

@@ -9,13 +9,13 @@ import io.pharos.server.OpenConnections;
 import io.pharos.server.access.AccessRules;
 import org.jspecify.annotations.Nullable;
 
-/** What explanations take from the rest of the name server. */
-final class Explaining implements ExplanationSources {
+/** Supplies route explanations with fences, connections and access rules. */
+final class ServerExplanationSources implements ExplanationSources {
     private final FenceStore fences;
     private final OpenConnections connections;
     private final AccessRules access;
 
-    Explaining(FenceStore fences, OpenConnections connections, AccessRules access) {
+    ServerExplanationSources(FenceStore fences, OpenConnections connections, AccessRules access) {
         this.fences = fences;
         this.connections = connections;
         this.access = access;

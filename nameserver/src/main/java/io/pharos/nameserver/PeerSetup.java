@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration means for the exchange with fellows, and what it shows. */
-final class FellowSetup {
-    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(3);
+/** Configures the polling of peer name servers and registers its metrics. */
+final class PeerSetup {
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-    private FellowSetup() {}
+    private PeerSetup() {}
 
     static Fellows of(
             NameServerConfig config,
@@ -28,34 +28,34 @@ final class FellowSetup {
             FenceStore fences,
             Routes routes,
             Clock clock,
-            EventLoop deciding) {
+            EventLoop fenceLoop) {
         return new Fellows(
                 config.peers(),
-                (address, request) -> client.call(address, request, ANSWER_PATIENCE),
+                (address, request) -> client.call(address, request, RESPONSE_TIMEOUT),
                 credential,
                 fences,
                 routes,
                 clock,
-                deciding);
+                fenceLoop);
     }
 
-    /** Asks now and from now on. */
-    static void start(ConfigStore<?> settings, Fellows fellows, EventLoop deciding) {
+    /** Polls the peers now, periodically, and after each configuration change. */
+    static void start(ConfigStore<?> settings, Fellows peers, EventLoop fenceLoop) {
         Runnable update = () -> {
-            fellows.addresses(settings.current().list(NameServerKeys.PEERS));
-            fellows.poll();
+            peers.addresses(settings.current().list(NameServerKeys.PEERS));
+            peers.poll();
         };
-        settings.onChange(live -> deciding.execute(update));
-        deciding.execute(update);
-        deciding.every(Duration.ofMillis(settings.current().get(NameServerKeys.PEER_POLL_MILLIS)), fellows::poll);
+        settings.onChange(live -> fenceLoop.execute(update));
+        fenceLoop.execute(update);
+        fenceLoop.every(Duration.ofMillis(settings.current().get(NameServerKeys.PEER_POLL_MILLIS)), peers::poll);
     }
 
-    static void show(Fellows fellows, NameServerMetrics metrics) {
+    static void registerMetrics(Fellows peers, NameServerMetrics metrics) {
         metrics.gauges(
                 "pharos_divergent_brokers",
                 "Brokers that only one of two name servers sees, for two polls or longer.",
                 List.of("fellow", "kind"),
-                values -> fellows.forEach((address, answering, ahead, missingHere, missingThere) -> {
+                values -> peers.forEach((address, responding, ahead, missingHere, missingThere) -> {
                     values.call(missingHere, address, "missing_here");
                     values.call(missingThere, address, "missing_there");
                 }));
@@ -63,23 +63,23 @@ final class FellowSetup {
                 "pharos_fellow_up",
                 "1 when the last response of a peer name server was valid, else 0.",
                 List.of("fellow"),
-                values -> fellows.forEach((address, answering, ahead, missingHere, missingThere) ->
-                        values.call(answering ? 1 : 0, address)));
+                values -> peers.forEach((address, responding, ahead, missingHere, missingThere) ->
+                        values.call(responding ? 1 : 0, address)));
         metrics.gauges(
                 "pharos_fellow_clock_ahead_seconds",
                 "By how much the clock of a peer was ahead at its last valid response; negative"
                         + " when it was behind.",
                 List.of("fellow"),
-                values -> fellows.forEach((address, answering, ahead, missingHere, missingThere) ->
+                values -> peers.forEach((address, responding, ahead, missingHere, missingThere) ->
                         values.call(ahead.toMillis() / 1_000.0, address)));
-        metrics.counter("pharos_fences_learned_total", "New fence decisions learned from peers.", fellows::learned);
+        metrics.counter("pharos_fences_learned_total", "New fence decisions learned from peers.", peers::learned);
         metrics.counter(
                 "pharos_fellow_unsigned_total",
                 "Responses of peers that were refused because they were not signed as they must be.",
-                fellows::unsigned);
+                peers::unsigned);
         metrics.counter(
                 "pharos_fellow_malformed_total",
                 "Responses of peers that were refused because they were not well-formed.",
-                fellows::malformed);
+                peers::malformed);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the warm-start copy: JSON, one object.
+ * Writes the route snapshot: JSON, one object.
  *
  * <pre>
  * {"format":"pharos-routes","version":1,
@@ -24,15 +24,15 @@ import java.util.Map;
  *
  * <p>A member that is absent is null. Readers refuse another version.
  */
-final class WarmCopyFormat {
+final class RouteSnapshotFormat {
     static final String NAME = "pharos-routes";
     static final int VERSION = 1;
 
     private static final JsonFactory JSON = new JsonFactory();
 
-    private WarmCopyFormat() {}
+    private RouteSnapshotFormat() {}
 
-    /** The published state as it is while this runs; each topic and each group is whole in itself. */
+    /** Encodes the published state while it may change. Each single topic and group is consistent. */
     static byte[] write(RouteView view, int capacity) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(capacity);
         try (JsonGenerator json = JSON.createGenerator(bytes)) {

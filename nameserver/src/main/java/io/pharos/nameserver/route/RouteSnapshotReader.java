@@ -12,25 +12,25 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link WarmCopyFormat} writes. Members that it doesn't know are skipped. Used once, by one thread. */
-final class WarmCopyReader {
+/** Reads what {@link RouteSnapshotFormat} writes and skips unknown JSON members. For single use by one thread. */
+final class RouteSnapshotReader {
     private static final JsonFactory JSON = new JsonFactory();
 
     private final JsonParser json;
     private final List<RestoredGroup> groups = new ArrayList<>();
 
-    private WarmCopyReader(JsonParser json) {
+    private RouteSnapshotReader(JsonParser json) {
         this.json = json;
     }
 
     /**
-     * Reads a copy.
+     * Reads a snapshot.
      *
-     * @throws IOException when it is no copy of this version; says where and why
+     * @throws IOException if the content is not a snapshot of this version; the message says where and why
      */
     static List<RestoredGroup> read(byte[] content) throws IOException {
         try (JsonParser json = JSON.createParser(content)) {
-            return new WarmCopyReader(json).readAll();
+            return new RouteSnapshotReader(json).readAll();
         }
     }
 
@@ -55,9 +55,9 @@ final class WarmCopyReader {
     }
 
     private static void check(String format, int version) throws IOException {
-        if (!format.equals(WarmCopyFormat.NAME) || version != WarmCopyFormat.VERSION) {
-            throw new IOException("format is [" + format + "] version " + version + "; expected " + WarmCopyFormat.NAME
-                    + " version " + WarmCopyFormat.VERSION);
+        if (!format.equals(RouteSnapshotFormat.NAME) || version != RouteSnapshotFormat.VERSION) {
+            throw new IOException("format is [" + format + "] version " + version + "; expected "
+                    + RouteSnapshotFormat.NAME + " version " + RouteSnapshotFormat.VERSION);
         }
     }
 

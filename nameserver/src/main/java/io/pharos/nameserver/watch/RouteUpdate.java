@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a topic's route is now, encoded for watchers.
+ * The current route of a topic, encoded for watchers.
  *
- * @param revision of this state
- * @param entry one topic of a body
- * @param alone a body of this topic alone; shared, not to be written to
+ * @param revision the revision of this state
+ * @param entry the topic's entry for a push or response body
+ * @param alone a complete body with only this topic; shared, must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record News(String revision, RouteStates.State state, byte[] entry, ByteBuffer alone) {
+record RouteUpdate(String revision, RouteStates.State state, byte[] entry, ByteBuffer alone) {
 
-    static News of(RouteQuery query, String revision, Reply reply) {
+    static RouteUpdate of(RouteQuery query, String revision, Reply reply) {
         RouteStates.State state = switch (reply.code()) {
             case ResponseCode.SUCCESS -> RouteStates.State.EXISTS;
             case ResponseCode.TOPIC_NOT_EXIST -> RouteStates.State.ABSENT;
@@ -26,7 +26,7 @@ record News(String revision, RouteStates.State state, byte[] entry, ByteBuffer a
             default -> throw new IllegalStateException("no state of a route: code " + reply.code());
         };
         byte[] entry = RouteStates.encodeOne(query.topic(), revision, state, reply.body());
-        return new News(revision, state, entry, ByteBuffer.wrap(RouteStates.encode(List.of(entry))));
+        return new RouteUpdate(revision, state, entry, ByteBuffer.wrap(RouteStates.encode(List.of(entry))));
     }
 
     boolean isUnchanged() {

@@ -19,36 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is known of one fellow name server. Changed by one thread alone; {@link #entry}, {@link #divergence} and the other
- * numbers may be read by any. A change of state is a log line, its going on is none.
+ * The state of one peer name server. A single thread changes it; any thread may read {@link #entry},
+ * {@link #divergence} and the counters. Only state changes are logged.
  */
-final class Fellow {
-    private static final Logger LOG = LoggerFactory.getLogger(Fellow.class);
+final class Peer {
+    private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
-    /** For how long one is left in peace that has nothing to tell; a stock one logs each request. */
-    private static final Duration PEACE = Duration.ofMinutes(5);
+    /** The pause between polls of a peer that has no data to offer. Apache RocketMQ logs each such request. */
+    private static final Duration BACKOFF = Duration.ofMinutes(5);
 
-    /** Difference of two clocks that is worth a word: fences expire by each one's own. */
+    /** The clock skew above which a warning is logged. Each name server expires fences by its own clock. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
-    /** Lines about the decisions of one message. */
+    /** The maximum number of log lines for the decisions in one response. */
     private static final int MAX_LINES = 20;
 
     private final String address;
     private final FenceStore store;
     private boolean pending;
     private boolean clockDiffers;
-    private long quietUntilNanos;
-    private Divergence lastLook = Divergence.NONE;
-    private volatile FellowState state = FellowState.UNASKED;
+    private long backoffUntilNanos;
+    private Divergence lastComparison = Divergence.NONE;
+    private volatile PeerState state = PeerState.UNASKED;
     private volatile Divergence divergence = Divergence.NONE;
-    private volatile @Nullable Long answeredNanos;
+    private volatile @Nullable Long lastResponseNanos;
     private volatile long aheadMillis;
     private final AtomicLong malformed = new AtomicLong();
     private final AtomicLong unsigned = new AtomicLong();
     private final AtomicLong learned = new AtomicLong();
 
-    Fellow(String address, FenceStore store) {
+    Peer(String address, FenceStore store) {
         this.address = address;
         this.store = store;
     }
@@ -57,7 +57,7 @@ final class Fellow {
         return address;
     }
 
-    FellowState state() {
+    PeerState state() {
         return state;
     }
 
@@ -65,62 +65,62 @@ final class Fellow {
         return divergence;
     }
 
-    /** By how much its clock was ahead of the one here at its last good answer; negative when it was behind. */
+    /** How far the peer's clock was ahead of the local one at its last valid response; negative if behind. */
     long aheadMillis() {
         return aheadMillis;
     }
 
-    /** Answers that were refused because they were not well-formed. */
+    /** The number of responses rejected as malformed. */
     long malformed() {
         return malformed.get();
     }
 
-    /** Answers that were refused because they were not signed as they must be. */
+    /** The number of responses rejected because of a missing or invalid signature. */
     long unsigned() {
         return unsigned.get();
     }
 
-    /** Decisions that were news. */
+    /** The number of new decisions learned from this peer. */
     long learned() {
         return learned.get();
     }
 
     FellowReport.Entry entry(long nowNanos) {
-        Long answered = answeredNanos;
+        Long lastResponse = lastResponseNanos;
         Divergence current = divergence;
         return new FellowReport.Entry(
                 address,
                 state.word(),
-                answered == null
+                lastResponse == null
                         ? null
-                        : (Long) Duration.ofNanos(nowNanos - answered).toMillis(),
+                        : (Long) Duration.ofNanos(nowNanos - lastResponse).toMillis(),
                 current.missingHere(),
                 current.missingThere());
     }
 
-    /** Whether to ask it now; then it counts as asked. */
-    boolean ask(long nowNanos) {
-        boolean useless = state == FellowState.UNSUPPORTED || state == FellowState.ITSELF;
-        if (pending || (useless && nowNanos - quietUntilNanos < 0)) {
+    /** Returns whether to poll the peer now. If so, marks a request as pending. */
+    boolean tryStartPoll(long nowNanos) {
+        boolean useless = state == PeerState.UNSUPPORTED || state == PeerState.ITSELF;
+        if (pending || (useless && nowNanos - backoffUntilNanos < 0)) {
             return false;
         }
         pending = true;
         return true;
     }
 
-    /** It could not be asked, or did not answer. */
-    void absent(Throwable why) {
+    /** Records that the request could not be sent or got no response. */
+    void absent(Throwable reason) {
         pending = false;
-        become(FellowState.ABSENT, String.valueOf(why.getMessage()));
+        setState(PeerState.ABSENT, String.valueOf(reason.getMessage()));
     }
 
-    /** It answered without the signature that its answers must have: nothing of it counts. */
-    void unsigned(Command answer) {
+    /** Records a response without the required signature. Its content is ignored. */
+    void unsigned(Command response) {
         pending = false;
         unsigned.incrementAndGet();
-        String accessKey = answer.ext().get(Signatures.ACCESS_KEY);
-        become(
-                FellowState.UNSIGNED,
+        String accessKey = response.ext().get(Signatures.ACCESS_KEY);
+        setState(
+                PeerState.UNSIGNED,
                 accessKey == null
                         ? "its response is not signed; set peerAccessKey there too"
                         : "its response is signed with accessKey " + accessKey
@@ -128,47 +128,47 @@ final class Fellow {
     }
 
     /**
-     * It answered.
+     * Processes a response.
      *
-     * @param here the brokers that this name server sees; null when they are too many to name
+     * @param here the brokers that this name server sees; null if there are too many to list
      */
-    void answered(Command answer, @Nullable List<SeenBroker> here, long nowNanos) {
+    void onResponse(Command response, @Nullable List<SeenBroker> here, long nowNanos) {
         pending = false;
-        if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            quietUntilNanos = nowNanos + PEACE.toNanos();
-            become(FellowState.UNSUPPORTED, "it is not a Pharos name server; stop writes on it with mqadmin");
-        } else if (answer.code() != ResponseCode.SUCCESS) {
-            become(FellowState.REFUSING, "code " + answer.code() + " " + answer.remark());
+        if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            backoffUntilNanos = nowNanos + BACKOFF.toNanos();
+            setState(PeerState.UNSUPPORTED, "it is not a Pharos name server; stop writes on it with mqadmin");
+        } else if (response.code() != ResponseCode.SUCCESS) {
+            setState(PeerState.REFUSING, "code " + response.code() + " " + response.remark());
         } else {
-            take(answer, here, nowNanos);
+            accept(response, here, nowNanos);
         }
     }
 
-    private void take(Command answer, @Nullable List<SeenBroker> here, long nowNanos) {
+    private void accept(Command response, @Nullable List<SeenBroker> here, long nowNanos) {
         try {
-            FellowNews news = FellowNews.decode(answer.body());
-            if (news.node().equals(store.node())) {
-                quietUntilNanos = nowNanos + PEACE.toNanos();
-                become(FellowState.ITSELF, "");
+            FellowNews peerState = FellowNews.decode(response.body());
+            if (peerState.node().equals(store.node())) {
+                backoffUntilNanos = nowNanos + BACKOFF.toNanos();
+                setState(PeerState.ITSELF, "");
                 return;
             }
-            compareClocks(news.nowMillis() - store.nowMillis());
-            List<Decision> fresh = store.merge(news.decisions());
+            compareClocks(peerState.nowMillis() - store.nowMillis());
+            List<Decision> fresh = store.merge(peerState.decisions());
             learned.addAndGet(fresh.size());
-            tellOf(fresh);
-            answeredNanos = nowNanos;
-            become(FellowState.ANSWERING, "");
-            look(here, news.brokers());
+            logLearned(fresh);
+            lastResponseNanos = nowNanos;
+            setState(PeerState.ANSWERING, "");
+            compareBrokers(here, peerState.brokers());
         } catch (RequestFailed refused) {
             malformed.incrementAndGet();
-            become(FellowState.MALFORMED, refused.remark());
+            setState(PeerState.MALFORMED, refused.remark());
         } catch (IOException failure) {
             LOG.error("storing the fences of a peer failed fellow=[{}]", address, failure);
-            become(FellowState.NOT_STORED, "see the previous log line; its fences do not apply here");
+            setState(PeerState.NOT_STORED, "see the previous log line; its fences do not apply here");
         }
     }
 
-    private void tellOf(List<Decision> fresh) {
+    private void logLearned(List<Decision> fresh) {
         for (Decision decision : fresh.subList(0, Math.min(fresh.size(), MAX_LINES))) {
             LOG.info(
                     "fence learned fellow=[{}] what=[{}] after=[{}]",
@@ -181,10 +181,10 @@ final class Fellow {
         }
     }
 
-    private void look(@Nullable List<SeenBroker> here, @Nullable List<SeenBroker> there) {
-        Divergence look = here == null || there == null ? Divergence.NONE : Divergence.between(here, there);
-        diverge(look.and(lastLook));
-        lastLook = look;
+    private void compareBrokers(@Nullable List<SeenBroker> here, @Nullable List<SeenBroker> there) {
+        Divergence comparison = here == null || there == null ? Divergence.NONE : Divergence.between(here, there);
+        diverge(comparison.and(lastComparison));
+        lastComparison = comparison;
     }
 
     private void diverge(Divergence now) {
@@ -193,7 +193,7 @@ final class Fellow {
         }
         divergence = now;
         if (now.isEmpty()) {
-            LOG.info("fellow sees the same brokers fellow=[{}]", address);
+            LOG.info("peer sees the same brokers fellow=[{}]", address);
         } else {
             LOG.warn(
                     "fellow sees other brokers fellow=[{}] missingHere=[{}] notHere=[{}] missingThere=[{}] notThere=[{}]",
@@ -210,20 +210,20 @@ final class Fellow {
         boolean differs = Math.abs(ahead) > CLOCK_TOLERANCE.toMillis();
         if (differs && !clockDiffers) {
             LOG.warn(
-                    "clock of fellow differs fellow=[{}] aheadMillis=[{}] effect=[no decision is lost,"
+                    "clock of peer differs fellow=[{}] aheadMillis=[{}] effect=[no decision is lost,"
                             + " but an expiry comes at another moment; synchronize the clocks]",
                     address,
                     ahead);
         } else if (clockDiffers && !differs) {
-            LOG.info("clock of fellow agrees fellow=[{}] aheadMillis=[{}]", address, ahead);
+            LOG.info("clock of peer agrees fellow=[{}] aheadMillis=[{}]", address, ahead);
         }
         clockDiffers = differs;
     }
 
-    private void become(FellowState next, String why) {
-        if (next != FellowState.ANSWERING) {
-            // What it sees is not known any more.
-            lastLook = Divergence.NONE;
+    private void setState(PeerState next, String reason) {
+        if (next != PeerState.ANSWERING) {
+            // The peer's view of the brokers is no longer known.
+            lastComparison = Divergence.NONE;
             divergence = Divergence.NONE;
         }
         if (next == state) {
@@ -231,7 +231,7 @@ final class Fellow {
         }
         state = next;
         if (next.isTrouble()) {
-            LOG.warn("fellow state fellow=[{}] state=[{}] reason=[{}]", address, next.word(), Quoted.bounded(why));
+            LOG.warn("fellow state fellow=[{}] state=[{}] reason=[{}]", address, next.word(), Quoted.bounded(reason));
         } else {
             LOG.info("fellow state fellow=[{}] state=[{}]", address, next.word());
         }

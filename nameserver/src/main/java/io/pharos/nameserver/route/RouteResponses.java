@@ -12,98 +12,103 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers to route queries: encoded at the first question after a change, then the same bytes for everybody. An answer
- * is good for as long as the topic's value is the one that it was made of. What is kept is bounded in bytes. Thread-safe.
+ * Builds and caches route responses. A response is encoded at the first query after a change, and all clients then get
+ * the same bytes. It is valid as long as the {@link Topic} instance that it was built from is current. The cache is
+ * bounded in bytes. Thread-safe.
  */
-final class RouteAnswers {
+final class RouteResponses {
     private static final int ENTRY_BYTES = 200;
 
     private final String run;
     private final RouteEncoder encoder;
-    private final Absences absences;
-    private final ResponseCache<String, Answer> strict;
-    private final ResponseCache<String, Answer> lenient;
-    private final ResponseCache<ZoneKey, Answer> zoned;
+    private final MissingTopicDiagnoser diagnoser;
+    private final ResponseCache<String, CachedResponse> strict;
+    private final ResponseCache<String, CachedResponse> lenient;
+    private final ResponseCache<ZoneKey, CachedResponse> zoned;
 
     /**
-     * Keeps nothing yet.
+     * Creates an empty cache.
      *
-     * @param run of the name server, for revisions
-     * @param absences says why a topic is not there
+     * @param run the id of this run of the name server, used in revisions
+     * @param diagnoser explains why a topic has no route
      */
-    RouteAnswers(String run, RouteEncoder encoder, Absences absences, long maxBytes) {
+    RouteResponses(String run, RouteEncoder encoder, MissingTopicDiagnoser diagnoser, long maxBytes) {
         this.run = run;
         this.encoder = encoder;
-        this.absences = absences;
+        this.diagnoser = diagnoser;
         this.strict = cache(maxBytes * 2 / 5);
         this.lenient = cache(maxBytes * 2 / 5);
         this.zoned = cache(maxBytes / 5);
     }
 
     /**
-     * The answer.
+     * Returns the response to a query.
      *
-     * @param topic the current value of the topic that the query is about
-     * @param held the revision that the asker has; null when it named none
+     * @param topic the current value of the queried topic
+     * @param knownRevision the revision that the client has; null if it sent none
      */
-    Reply answer(Topic topic, RouteQuery query, @Nullable String held) {
+    Reply respond(Topic topic, RouteQuery query, @Nullable String knownRevision) {
         if (topic.isEmpty()) {
-            return notFound(topic, query, held);
+            return notFound(topic, query, knownRevision);
         }
         if (query.zone() != null) {
             ZoneKey key = new ZoneKey(topic.name(), query.zone().toLowerCase(Locale.ROOT), query.strict());
-            return answer(zoned, key, query, topic, held);
+            return respond(zoned, key, query, topic, knownRevision);
         }
-        return answer(query.strict() ? strict : lenient, topic.name(), query, topic, held);
+        return respond(query.strict() ? strict : lenient, topic.name(), query, topic, knownRevision);
     }
 
-    /** Bytes of what is kept, its administration included. */
+    /** The size of the cache in bytes, including overhead. */
     long keptBytes() {
         return strict.bytes() + lenient.bytes() + zoned.bytes();
     }
 
-    /** The original's answer and a sentence on the cause; the name, which can be anything, is shown bounded. */
-    private Reply notFound(Topic topic, RouteQuery query, @Nullable String held) {
+    /** Returns Apache RocketMQ's response plus the likely cause. The name is arbitrary input, so it is truncated. */
+    private Reply notFound(Topic topic, RouteQuery query, @Nullable String knownRevision) {
         String revision = revision(topic, query);
         ExtFields ext = new GetRouteInfo.Answer(revision).toExt();
-        return revision.equals(held)
+        return revision.equals(knownRevision)
                 ? unchanged(ext)
                 : new Reply(
                         ResponseCode.TOPIC_NOT_EXIST,
                         "No topic route info in name server for the topic: " + Quoted.bounded(topic.name())
                                 + "\nLikeliest cause: "
-                                + absences.of(topic.name()).sentence()
+                                + diagnoser.of(topic.name()).sentence()
                                 + ".\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.",
                         ext,
                         Command.NO_BODY);
     }
 
-    private <K> Reply answer(
-            ResponseCache<K, Answer> cache, K key, RouteQuery query, Topic topic, @Nullable String held) {
-        Answer known = cache.get(key);
+    private <K> Reply respond(
+            ResponseCache<K, CachedResponse> cache,
+            K key,
+            RouteQuery query,
+            Topic topic,
+            @Nullable String knownRevision) {
+        CachedResponse known = cache.get(key);
         if (known == null || known.topic() != topic) {
             String revision = revision(topic, query);
             ExtFields ext = new GetRouteInfo.Answer(revision).toExt();
-            if (revision.equals(held)) {
+            if (revision.equals(knownRevision)) {
                 return unchanged(ext);
             }
             byte[] body = encoder.encode(RouteDecision.of(topic, query.zone()).route(), query.strict());
-            known = new Answer(topic, revision, Reply.ok(ext, body), body.length);
+            known = new CachedResponse(topic, revision, Reply.ok(ext, body), body.length);
             cache.offer(key, known);
         }
-        return known.revision().equals(held) ? unchanged(known.reply().ext()) : known.reply();
+        return known.revision().equals(knownRevision) ? unchanged(known.reply().ext()) : known.reply();
     }
 
     private static Reply unchanged(ExtFields ext) {
         return new Reply(ExtensionCodes.ROUTE_UNCHANGED, null, ext, Command.NO_BODY);
     }
 
-    /** Names the answer to a query; "not found" does not depend on zone and dialect. */
+    /** Returns the revision of a response. That of "not found" does not depend on the zone and JSON dialect. */
     String revision(Topic topic, RouteQuery query) {
         return new RouteRevision(run, topic.revision(), topic.isEmpty() ? "" : variant(query)).text();
     }
 
-    /** What tells the answers to different questions about one topic apart. */
+    /** Returns the suffix that distinguishes the responses to different queries for one topic. */
     private static String variant(RouteQuery query) {
         String dialect = query.strict() ? "" : "u";
         return query.zone() == null
@@ -113,11 +118,11 @@ final class RouteAnswers {
                                 query.zone().toLowerCase(Locale.ROOT).hashCode());
     }
 
-    private static <K> ResponseCache<K, Answer> cache(long maxBytes) {
-        return new ResponseCache<>(maxBytes, answer -> answer.bytes() + ENTRY_BYTES);
+    private static <K> ResponseCache<K, CachedResponse> cache(long maxBytes) {
+        return new ResponseCache<>(maxBytes, response -> response.bytes() + ENTRY_BYTES);
     }
 
     private record ZoneKey(String topic, String zone, boolean strict) {}
 
-    private record Answer(Topic topic, String revision, Reply reply, int bytes) {}
+    private record CachedResponse(Topic topic, String revision, Reply reply, int bytes) {}
 }

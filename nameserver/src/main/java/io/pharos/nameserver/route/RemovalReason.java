@@ -1,7 +1,7 @@
 package io.pharos.nameserver.route;
 
-/** Why a broker or a topic of it is not in the routes any more. */
-enum Leave {
+/** The reason why a broker or one of its topics was removed from the routes. */
+enum RemovalReason {
     DELETED("deleted", "an operator deleted it at the name server"),
     UNANNOUNCED("unannounced", "the broker stopped registering it"),
     UNREGISTERED("unregistered", "the broker unregistered"),
@@ -15,22 +15,22 @@ enum Leave {
     private final String shown;
     private final String clause;
 
-    Leave(String shown, String clause) {
+    RemovalReason(String shown, String clause) {
         this.shown = shown;
         this.clause = clause;
     }
 
-    /** For logs. */
+    /** The wording for log lines. */
     String shown() {
         return shown;
     }
 
-    /** For a sentence. */
+    /** The wording for use inside a sentence. */
     String clause() {
         return clause;
     }
 
-    /** Whether the whole broker left and not one topic. */
+    /** Whether the whole broker was removed, not just one topic. */
     boolean ofBroker() {
         return this != DELETED && this != UNANNOUNCED;
     }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounds what is kept of registration bodies: a broker whose body is not kept is served all the same, by the slower
- * path. A run of topics that several bodies share counts once. Owned by the route writer.
+ * Limits the memory of cached registration bodies. A broker whose body is not cached is still served, on the slow path.
+ * A run of topics that several bodies share counts once. Owned by the route writer.
  */
-final class BodyMemory {
+final class BodyCacheQuota {
     private static final int MAX_BODIES = 256;
     private static final long MAX_BYTES_PER_BROKER = 32L << 20;
     private static final int REFERENCE_BYTES = Integer.BYTES;
@@ -17,12 +17,12 @@ final class BodyMemory {
     private final long maxBytes;
     private long held;
 
-    /** Creates one with a bound for all brokers together. */
-    BodyMemory(long maxBytes) {
+    /** The limit applies to all brokers together. */
+    BodyCacheQuota(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Adds a body to those of a broker unless a bound is in the way. */
+    /** Adds a body to a broker's cached bodies unless that would exceed a limit. */
     List<KnownBody> remember(List<KnownBody> bodies, KnownBody body) {
         if (bodies.size() >= MAX_BODIES || size(bodies) + body.size() > MAX_BYTES_PER_BROKER) {
             return bodies;
@@ -41,7 +41,7 @@ final class BodyMemory {
         bodies.forEach(this::release);
     }
 
-    /** Bytes of memory that what is kept takes now, about. */
+    /** The estimated memory of the cached bodies, in bytes. */
     long held() {
         return held;
     }

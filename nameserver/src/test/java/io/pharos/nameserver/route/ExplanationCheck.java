@@ -19,31 +19,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Holds an explanation against the answer that it explains, in the form of {@link RoutePicture#encode}. */
-final class ExplainedAnswer {
+/** Compares an explanation with the route response that it explains, in the form of {@link RoutePicture#encode}. */
+final class ExplanationCheck {
     private static final Pattern QUEUES = Pattern.compile("queues (\\S+ \\d+/\\d+ perm \\d+)");
     private static final Pattern BROKER = Pattern.compile("broker (\\S+\\{[^}]*\\})");
 
-    private ExplainedAnswer() {}
+    private ExplanationCheck() {}
 
-    /** Brokers, addresses, permissions, code and revision are those of the answer; fences are those that hold. */
+    /**
+     * Checks that brokers, addresses, permissions, code and revision match the response, and that the fences are the
+     * active ones.
+     */
     static void check(Routes routes, RouteQuery query, Collection<FenceKey> fences) {
-        Reply answer = routes.route(query);
+        Reply response = routes.route(query);
         RouteExplanation explained =
                 routes.explain(new ExplainRoute(query.topic(), null, query.zone()), sources(fences));
 
-        assertThat(explained.outcome().code()).as(query.topic()).isEqualTo(answer.code());
+        assertThat(explained.outcome().code()).as(query.topic()).isEqualTo(response.code());
         assertThat(explained.revision())
-                .isEqualTo(GetRouteInfo.Answer.from(answer.ext()).revision());
-        String body = StandardCharsets.UTF_8.decode(answer.body().duplicate()).toString();
+                .isEqualTo(GetRouteInfo.Answer.from(response.ext()).revision());
+        String body = StandardCharsets.UTF_8.decode(response.body().duplicate()).toString();
         assertThat(explained.brokers().stream()
                         .filter(broker -> broker.leftOut() == null)
-                        .map(ExplainedAnswer::queues))
+                        .map(ExplanationCheck::queues))
                 .as(query.topic())
                 .containsExactlyInAnyOrderElementsOf(found(QUEUES, body));
         assertThat(explained.brokers().stream()
                         .filter(broker -> broker.leftOut() == null)
-                        .map(ExplainedAnswer::addresses))
+                        .map(ExplanationCheck::addresses))
                 .as(query.topic())
                 .containsExactlyInAnyOrderElementsOf(found(BROKER, body));
         for (RouteExplanation.Broker broker : explained.brokers()) {
@@ -85,7 +88,7 @@ final class ExplainedAnswer {
         return found;
     }
 
-    /** Fences as decided by nobody in particular; every client may ask. */
+    /** Returns sources with a dummy author for each fence, which allow every client. */
     static ExplanationSources sources(Collection<FenceKey> fences) {
         return new ExplanationSources() {
             @Override
