@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a broker until it is told to stop. Its flags are those of the original's {@code mqbroker} and more. */
+/** Runs a broker until the process is signalled. It accepts the flags of Apache RocketMQ's {@code mqbroker}. */
 @Command(
         mixinStandardHelpOptions = true,
         name = "broker",
@@ -29,10 +29,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class BrokerCommand implements Callable<Integer> {
-    /** The server in messages. */
+    /** The name of the server in messages. */
     static final String SERVER = "broker";
 
-    private final IntConsumer end;
+    private final IntConsumer exit;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -49,8 +49,8 @@ final class BrokerCommand implements Callable<Integer> {
     @Mixin
     private ProxyOptions proxy = new ProxyOptions();
 
-    BrokerCommand(IntConsumer end) {
-        this.end = end;
+    BrokerCommand(IntConsumer exit) {
+        this.exit = exit;
     }
 
     @Override
@@ -67,7 +67,7 @@ final class BrokerCommand implements Callable<Integer> {
         }
         List<String> warnings = options.warnings(line);
         ProxyFile proxyFile = proxy.read(options.enableProxy(), System.getenv(), warnings, line);
-        ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
+        ServerRun run = new ServerRun(line.getOut(), line.getErr(), exit);
         BrokerConfig config = run.configure(
                 SERVER,
                 () -> options.enableProxy()
@@ -86,7 +86,7 @@ final class BrokerCommand implements Callable<Integer> {
             return ServerRun.FAILED;
         }
         run.stopOnSignal(() -> stop(broker, line));
-        line.getOut().println(booted(broker));
+        line.getOut().println(bootMessage(broker));
         return run.awaitExit();
     }
 
@@ -106,12 +106,12 @@ final class BrokerCommand implements Callable<Integer> {
         return read(file, flags, warnings);
     }
 
-    /** Scripts wait for the beginning of this line of the original. */
-    static String booted(Broker broker) {
+    /** Scripts wait for the start of this line, which Apache RocketMQ prints too. */
+    static String bootMessage(Broker broker) {
         return "The broker[" + broker.name() + ", " + broker.address() + "] boot success. serializeType=JSON";
     }
 
-    /** Stops a broker; gives the exit code that says whether all went well, and a line that says what did not. */
+    /** Stops a broker and returns the exit code. An unclean stop also prints what was left undone. */
     static int stop(Broker broker, CommandLine line) {
         Broker.LeftBehind left = broker.stop();
         if (left.isNothing()) {

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says why a name server answers a route query as it does. */
+/** Explains a name server's response to a route query. */
 @CommandLine.Command(
         name = "explain",
         description = "Explains a topic's route, or why it has none.",

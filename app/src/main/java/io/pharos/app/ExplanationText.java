@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** An explanation as lines for people. */
+/** Formats a route explanation as human-readable lines. */
 final class ExplanationText {
     private ExplanationText() {}
 
@@ -108,7 +108,7 @@ final class ExplanationText {
         return String.format(Locale.ROOT, "%.1f s", millis / 1_000.0);
     }
 
-    /** As files show theirs: r, w, or a dash. */
+    /** Formats a permission like a file mode: r, w, or a dash. */
     private static String permission(int bits) {
         return ((bits & Permission.READ) == 0 ? "-" : "r") + ((bits & Permission.WRITE) == 0 ? "-" : "w") + " (" + bits
                 + ")";

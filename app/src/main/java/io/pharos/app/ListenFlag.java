@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
 final class ListenFlag {
     private ListenFlag() {}
 
-    /** Settings for the address, if one is given, and the port; their ranges are the configuration's to check. */
+    /** Returns the settings for the port and the optional address. The configuration validates their ranges. */
     static Map<String, String> parse(String text, CommandLine line) {
         int colon = text.lastIndexOf(':');
         String port = text.substring(colon + 1);

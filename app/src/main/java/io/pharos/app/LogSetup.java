@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Sets up logging in code, because reading an XML file costs a noticeable part of the start. Found by Logback through
  * the service loader.
  *
- * <p>Lines go to standard output, or, when {@code PHAROS_LOG_DIR} names a folder, to {@code pharos.log} there: ten files
- * of 64 MB at most. {@code PHAROS_LOG_LEVEL} is a level name, INFO by default.
+ * <p>Lines go to standard output or, if {@code PHAROS_LOG_DIR} names a directory, to {@code pharos.log} there: at most
+ * ten files of 64 MB. {@code PHAROS_LOG_LEVEL} is a level name, INFO by default.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0} %msg%n%ex";
@@ -28,7 +28,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     public ExecutionStatus configure(LoggerContext context) {
         ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getenv("PHAROS_LOG_LEVEL"), Level.INFO));
-        // The console's HTTP server would announce each step of its start.
+        // The console's HTTP server would log each step of its startup.
         context.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
         context.getLogger("io.javalin").setLevel(Level.WARN);
         // Ratis would log its settings, and each retry to a controller that is down.
@@ -37,9 +37,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         encoder.setContext(context);
         encoder.setLayout(layout(context));
         encoder.start();
-        String folder = System.getenv("PHAROS_LOG_DIR");
-        if (isSet(folder)) {
-            root.addAppender(file(context, encoder, folder + "/pharos.log"));
+        String directory = System.getenv("PHAROS_LOG_DIR");
+        if (isSet(directory)) {
+            root.addAppender(file(context, encoder, directory + "/pharos.log"));
         } else {
             ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
             console.setContext(context);

@@ -124,18 +124,18 @@ public final class Main {
     /** All commands, in the order of the help text. */
     private static Map<String, Supplier<Object>> commands() {
         // During shutdown, exit() would wait for itself.
-        IntConsumer end = Runtime.getRuntime()::halt;
+        IntConsumer exit = Runtime.getRuntime()::halt;
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("standalone", () -> new StandaloneCommand(end));
+        commands.put("standalone", () -> new StandaloneCommand(exit));
         commands.put(
                 "nameserver",
-                () -> new CommandLine(new NameServerCommand(end))
+                () -> new CommandLine(new NameServerCommand(exit))
                         .addSubcommand(new NameServerCommands.Add())
                         .addSubcommand(new NameServerCommands.Replace())
                         .addSubcommand(new NameServerCommands.Remove()));
         commands.put(
                 "broker",
-                () -> new CommandLine(new BrokerCommand(end))
+                () -> new CommandLine(new BrokerCommand(exit))
                         .addSubcommand(new CopyMetadataCommand())
                         .addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);
@@ -185,7 +185,7 @@ public final class Main {
         try {
             return line.execute(args);
         } catch (Error broken) {
-            // Threads that a server has started by now would keep a process that serves nobody.
+            // Exit anyway: threads that a server has already started would keep a useless process alive.
             return unexpected(broken, err);
         }
     }

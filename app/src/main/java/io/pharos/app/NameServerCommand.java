@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a name server until it is told to stop. Its flags are those of the original's {@code mqnamesrv} and more. */
+/** Runs a name server until the process is signalled. It accepts the flags of Apache RocketMQ's {@code mqnamesrv}. */
 @Command(
         mixinStandardHelpOptions = true,
         name = "nameserver",
@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class NameServerCommand implements Callable<Integer> {
-    /** The server in messages. */
+    /** The name of the server in messages. */
     static final String SERVER = "name server";
 
-    private final IntConsumer end;
+    private final IntConsumer exit;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -43,8 +43,8 @@ final class NameServerCommand implements Callable<Integer> {
             description = "Accepted without effect, as in Apache RocketMQ.")
     private @Nullable String nameServers;
 
-    NameServerCommand(IntConsumer end) {
-        this.end = end;
+    NameServerCommand(IntConsumer exit) {
+        this.exit = exit;
     }
 
     @Override
@@ -55,7 +55,7 @@ final class NameServerCommand implements Callable<Integer> {
             line.getErr()
                     .println("pharos: -n has no effect; name servers that are to know each other are named in peers");
         }
-        ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
+        ServerRun run = new ServerRun(line.getOut(), line.getErr(), exit);
         Path file = options.configFile();
         NameServerConfig config = run.configure(SERVER, () -> read(file, flags, options.warnings(line)));
         if (config == null) {
@@ -76,12 +76,12 @@ final class NameServerCommand implements Callable<Integer> {
             server.close();
             return 0;
         });
-        line.getOut().println(booted(server));
+        line.getOut().println(bootMessage(server));
         return run.awaitExit();
     }
 
-    /** Scripts wait for this very line of the original. */
-    static String booted(NameServer server) {
+    /** Scripts wait for exactly this line, which Apache RocketMQ prints too. */
+    static String bootMessage(NameServer server) {
         return "The Name Server boot success. serializeType=JSON, address " + server.address();
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param nameServerPort of the first node
  * @param brokerPort of the first node
  */
-record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Path folder) {
+record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Path directory) {
     private static final int STRIDE = 10;
     private static final int CONTROLLER_OFFSET = 2;
     private static final int MAX_PORT = 65_535;
@@ -29,8 +29,8 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
                 && Math.max(nameServerPort, brokerPort) + STRIDE * nodes <= MAX_PORT;
     }
 
-    Path folder(int node) {
-        return folder.resolve("node-" + node);
+    Path directory(int node) {
+        return directory.resolve("node-" + node);
     }
 
     String nameServer(int node) {
@@ -52,7 +52,7 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
     /** The settings of one node: those of the whole cluster, with its own ports and directories. */
     StandaloneConfig configOf(int node, StandaloneConfig cluster, BrokerConfig broker, NameServerConfig nameServer) {
         String prefix = StandaloneConfig.NAME_SERVER_PREFIX;
-        Path store = folder(node).resolve("broker");
+        Path store = directory(node).resolve("broker");
         Map<String, String> flags = new HashMap<>(cluster.flags());
         flags.put("listenPort", Integer.toString(brokerPort(node)));
         flags.put("metricsPort", optionalPort(broker.whole(ServerKeys.METRICS_PORT), node));
@@ -68,12 +68,12 @@ record NodeLayout(int nodes, String host, int nameServerPort, int brokerPort, Pa
         flags.put("controllerAddr", all(this::controller));
         flags.put(prefix + "listenPort", Integer.toString(port(nameServerPort, node)));
         flags.put(prefix + "metricsPort", optionalPort(nameServer.whole(ServerKeys.METRICS_PORT), node));
-        flags.put(prefix + "dataDir", folder(node).resolve("nameserver").toString());
+        flags.put(prefix + "dataDir", directory(node).resolve("nameserver").toString());
         flags.put(prefix + "enableControllerInNamesrv", "true");
         flags.put(prefix + "controllerDLegerPeers", all(peer -> "n" + peer + "-" + controller(peer)));
         flags.put(prefix + "controllerDLegerSelfId", "n" + node);
         flags.put(prefix + "controllerRaftPortOffset", "1");
-        return new StandaloneConfig(cluster.file(), flags, folder(node));
+        return new StandaloneConfig(cluster.file(), flags, directory(node));
     }
 
     private static String optionalPort(int first, int node) {

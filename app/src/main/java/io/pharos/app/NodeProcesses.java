@@ -32,7 +32,7 @@ final class NodeProcesses {
     /** Tells a node to stop when its standard input closes, so that it never outlives this process. */
     static final String SUPERVISED = "--supervised";
 
-    /** Starts the line in which a node tells its gRPC endpoint. */
+    /** The prefix of the line in which a node prints its gRPC endpoint. */
     static final String GRPC_LINE = "gRPC endpoint: ";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
@@ -58,7 +58,7 @@ final class NodeProcesses {
     /**
      * Starts all nodes and waits until they are in sync.
      *
-     * @return the broker port of the master; 0 if the cluster does not tell
+     * @return the broker port of the master; 0 if it is unknown
      * @throws IOException if a node has ended; the others are stopped then
      */
     int start(AdminConfig cluster) throws IOException {
@@ -84,7 +84,7 @@ final class NodeProcesses {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.pharos.app.Main"));
         command.addAll(arguments);
         command.addAll(List.of("--node", Integer.toString(node), SUPERVISED));
-        Files.createDirectories(layout.folder(node));
+        Files.createDirectories(layout.directory(node));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log(node).toFile());
@@ -94,7 +94,7 @@ final class NodeProcesses {
     }
 
     private Path log(int node) {
-        return layout.folder(node).resolve("output.log");
+        return layout.directory(node).resolve("output.log");
     }
 
     private int awaitInSync(AdminClient client) throws IOException, InterruptedException {
@@ -151,7 +151,7 @@ final class NodeProcesses {
     }
 
     /** Prints the nodes, and from now on reports each one that ends. */
-    void announce(int masterPort) {
+    void printNodes(int masterPort) {
         for (int node = 1; node <= processes.size(); node++) {
             int number = node;
             Process process = processes.get(node - 1);

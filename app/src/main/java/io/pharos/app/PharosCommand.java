@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The command without a verb: says what there is. */
+/** The root command. Without a subcommand it prints the help. */
 @Command(
         name = "pharos",
         description = "A message queue that speaks Apache RocketMQ's remoting protocol.",

@@ -114,7 +114,7 @@ final class ProxyFile {
         }
         if (checksAccess) {
             for (String name : AccessKeys.classKeys()) {
-                // The broker refuses a plug-in, and has the users that the proxy's own providers ask it for.
+                // The broker rejects plug-ins, and already has the users that the proxy's providers would request.
                 take(name)
                         .filter(type ->
                                 !type.matches("org\\.apache\\.rocketmq\\.proxy\\.auth\\.Proxy\\w+MetadataProvider"))

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options that name server and broker have in common: those of the original's scripts, and more. */
+/** The options that name server and broker share, including those of Apache RocketMQ's scripts. */
 final class ServerOptions {
     @Option(
             names = {"-c", "--configFile"},
@@ -81,7 +81,7 @@ final class ServerOptions {
     /**
      * All settings that were given as options.
      *
-     * @param dataKey of the server's folder
+     * @param dataKey the key of the server's data directory
      */
     Map<String, String> settings(String dataKey, CommandLine line) {
         Map<String, String> flags = new HashMap<>(settings);

@@ -11,42 +11,42 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Starts servers from this process's surroundings and keeps them running until the process is told to stop. */
+/** Configures and starts servers, and keeps them running until the process is signalled. */
 final class ServerRun {
-    /** Exit code of a start that failed; seen as 255, as the original's. */
+    /** The exit code of a failed startup. The shell sees 255, as with Apache RocketMQ. */
     static final int FAILED = -1;
 
-    /** Exit code of a bad option, as the original's. */
+    /** The exit code of an invalid option, as in Apache RocketMQ. */
     static final int BAD_OPTION = 1;
 
     private final PrintWriter out;
     private final PrintWriter err;
-    private final IntConsumer end;
+    private final IntConsumer exit;
 
     /**
-     * Creates it.
+     * Creates a runner that prints to the given streams.
      *
-     * @param end ends the process with a code, from the thread that stops the servers
+     * @param exit ends the process with a code, from the thread that stops the servers
      */
-    ServerRun(PrintWriter out, PrintWriter err, IntConsumer end) {
+    ServerRun(PrintWriter out, PrintWriter err, IntConsumer exit) {
         this.out = out;
         this.err = err;
-        this.end = end;
+        this.exit = exit;
     }
 
     /** Reads a configuration. */
     @FunctionalInterface
-    interface Reading<C> {
+    interface ConfigLoader<C> {
         C read() throws InvalidConfig;
     }
 
     /** Starts a server. */
     @FunctionalInterface
-    interface Starting<S> {
+    interface Starter<S> {
         S start() throws IOException;
     }
 
-    /** The system properties, as configurations take them. */
+    /** The system properties as a map for the configuration readers. */
     static Map<String, String> properties() {
         Map<String, String> properties = new HashMap<>();
         System.getProperties().stringPropertyNames().forEach(name -> {
@@ -58,10 +58,10 @@ final class ServerRun {
         return properties;
     }
 
-    /** Reads all settings of a server; null when they are not valid, which has been told. */
-    <C> @Nullable C configure(String server, Reading<C> reading) {
+    /** Reads the settings of a server. If they are invalid, prints the error and returns null. */
+    <C> @Nullable C configure(String server, ConfigLoader<C> loader) {
         try {
-            return reading.read();
+            return loader.read();
         } catch (InvalidConfig invalid) {
             fail(server, invalid);
             return null;
@@ -75,10 +75,10 @@ final class ServerRun {
         out.flush();
     }
 
-    /** Starts a server; null when that failed, which has been told. */
-    <S> @Nullable S start(String server, Starting<S> starting) {
+    /** Starts a server. If that fails, prints the error and returns null. */
+    <S> @Nullable S start(String server, Starter<S> starter) {
         try {
-            return starting.start();
+            return starter.start();
         } catch (IOException failure) {
             fail(server, failure);
             return null;
@@ -86,8 +86,8 @@ final class ServerRun {
     }
 
     /**
-     * Stops the servers when the process is told to stop. Call it before reporting that they are ready, because a script may send the
-     * signal as soon as it has read that.
+     * Stops the servers when the process is signalled. Call it before reporting that they are ready, because a script
+     * may send the signal as soon as it has read that.
      *
      * @param stop returns the process's exit code; 0 for that of the signal
      */
@@ -97,7 +97,7 @@ final class ServerRun {
             if (code != 0) {
                 out.flush();
                 err.flush();
-                end.accept(code);
+                exit.accept(code);
             }
         };
         try {

@@ -41,9 +41,9 @@ final class StandaloneCluster {
             return 0;
         });
         out.println();
-        nodes.announce(masterPort);
+        nodes.printNodes(masterPort);
         console.start(layout.nameServers(), servers, line).ifPresent(url -> out.println("console       " + url));
-        out.println("data and logs " + layout.folder());
+        out.println("data and logs " + layout.directory());
         out.println();
         out.println("Clients need all name servers. Try a failover in another terminal (in a checkout, use ./pharos):");
         out.println("  export NAMESRV_ADDR='" + layout.nameServers() + "'");
@@ -58,9 +58,9 @@ final class StandaloneCluster {
     /**
      * Runs one node.
      *
-     * @param end ends the process after its standard input has closed; null to ignore standard input
+     * @param exit ends the process after its standard input has closed; null to ignore standard input
      */
-    int runNode(int node, StandaloneConfig configs, @Nullable IntConsumer end) throws InterruptedException {
+    int runNode(int node, StandaloneConfig configs, @Nullable IntConsumer exit) throws InterruptedException {
         BrokerConfig brokerConfig = run.configure(BrokerCommand.SERVER, () -> configs.broker(layout.nameServers()));
         if (brokerConfig == null) {
             return ServerRun.FAILED;
@@ -79,14 +79,14 @@ final class StandaloneCluster {
         }
         run.stopOnSignal(() -> stop(broker, nameServer));
         line.getOut().println(NodeProcesses.GRPC_LINE + StandaloneGrpc.open(broker, layout.defaultGrpcPort(node)));
-        line.getOut().println(NameServerCommand.booted(nameServer));
-        line.getOut().println(BrokerCommand.booted(broker));
+        line.getOut().println(NameServerCommand.bootMessage(nameServer));
+        line.getOut().println(BrokerCommand.bootMessage(broker));
         line.getOut().println("This node has pid " + ProcessHandle.current().pid() + ".");
-        if (end != null) {
+        if (exit != null) {
             Thread watcher = new Thread(
                     () -> {
                         awaitEndOfInput();
-                        end.accept(stop(broker, nameServer));
+                        exit.accept(stop(broker, nameServer));
                     },
                     "parent-watch");
             watcher.setDaemon(true);

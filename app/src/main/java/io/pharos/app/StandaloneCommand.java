@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)
 final class StandaloneCommand implements Callable<Integer> {
 
-    private final IntConsumer end;
+    private final IntConsumer exit;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -85,8 +85,8 @@ final class StandaloneCommand implements Callable<Integer> {
     @Mixin
     private StandaloneConsole console = new StandaloneConsole();
 
-    StandaloneCommand(IntConsumer end) {
-        this.end = end;
+    StandaloneCommand(IntConsumer exit) {
+        this.exit = exit;
     }
 
     @Override
@@ -94,11 +94,11 @@ final class StandaloneCommand implements Callable<Integer> {
         CommandLine line = VersionCommand.lineOf(spec);
         console.validate(line);
         validateReplicas(line);
-        ServerRun run = new ServerRun(line.getOut(), line.getErr(), end);
-        Path folder = (data == null ? Path.of("data", "standalone") : data)
+        ServerRun run = new ServerRun(line.getOut(), line.getErr(), exit);
+        Path directory = (data == null ? Path.of("data", "standalone") : data)
                 .toAbsolutePath()
                 .normalize();
-        StandaloneConfig configs = new StandaloneConfig(configFile, flags(folder), folder);
+        StandaloneConfig configs = new StandaloneConfig(configFile, flags(directory), directory);
         BrokerConfig shared = run.configure(BrokerCommand.SERVER, () -> configs.broker(""));
         NameServerConfig config =
                 shared == null ? null : run.configure(NameServerCommand.SERVER, () -> configs.nameServer(shared));
@@ -126,9 +126,9 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return code;
         });
-        line.getOut().println(NameServerCommand.booted(nameServer));
-        line.getOut().println(BrokerCommand.booted(broker));
-        greet(line.getOut(), address, nameServer, broker, folder, console.start(address, config, line));
+        line.getOut().println(NameServerCommand.bootMessage(nameServer));
+        line.getOut().println(BrokerCommand.bootMessage(broker));
+        printBanner(line.getOut(), address, nameServer, broker, directory, console.start(address, config, line));
         return run.awaitExit();
     }
 
@@ -151,7 +151,7 @@ final class StandaloneCommand implements Callable<Integer> {
                 StandaloneConfig.localHost(nameServer),
                 nameServer.whole(ServerKeys.LISTEN_PORT),
                 broker.whole(ServerKeys.LISTEN_PORT),
-                configs.folder());
+                configs.directory());
         if (!layout.fits()) {
             throw new CommandLine.ParameterException(
                     line, "--replicas needs a fixed --port and --broker-port, with 10 ports for each node from there");
@@ -159,10 +159,10 @@ final class StandaloneCommand implements Callable<Integer> {
         StandaloneCluster cluster = new StandaloneCluster(layout, run, line);
         return node == null
                 ? cluster.runAll(nameServer, console)
-                : cluster.runNode(node, layout.configOf(node, configs, broker, nameServer), supervised ? end : null);
+                : cluster.runNode(node, layout.configOf(node, configs, broker, nameServer), supervised ? exit : null);
     }
 
-    private Map<String, String> flags(Path folder) {
+    private Map<String, String> flags(Path directory) {
         Map<String, String> flags = new HashMap<>(settings);
         flags.putIfAbsent(StandaloneConfig.NAME_SERVER_PREFIX + "listenPort", port);
         if (bind != null) {
@@ -172,17 +172,17 @@ final class StandaloneCommand implements Callable<Integer> {
             flags.put("listenPort", brokerPort);
         }
         if (data != null) {
-            flags.put("storePathRootDir", folder.resolve("broker").toString());
+            flags.put("storePathRootDir", directory.resolve("broker").toString());
         }
         return flags;
     }
 
-    private static void greet(
+    private static void printBanner(
             PrintWriter out,
             String address,
             NameServer nameServer,
             Broker broker,
-            Path folder,
+            Path directory,
             Optional<String> consoleUrl) {
 
         out.println();
@@ -192,7 +192,7 @@ final class StandaloneCommand implements Callable<Integer> {
         broker.metricsUrl().ifPresent(url -> out.println("  metrics     " + url + "/metrics"));
         out.println("  gRPC        " + StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT));
         consoleUrl.ifPresent(url -> out.println("console       " + url));
-        out.println("data          " + folder);
+        out.println("data          " + directory);
         out.println();
         out.println("RocketMQ clients connect to the name server at " + address + ".");
         out.println("Send and read a message in another terminal (in a checkout, use ./pharos):");

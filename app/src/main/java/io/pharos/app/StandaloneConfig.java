@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file broker properties; null for none
  * @param flags settings that win over the file
- * @param folder default parent of both data directories
+ * @param directory default parent of both data directories
  */
-record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path folder) {
+record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path directory) {
     static final String NAME_SERVER_PREFIX = "nameserver.";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<ConfigKey<?>> PER_SERVER =
@@ -41,7 +41,7 @@ record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path fol
             own.remove(ServerKeys.AUTHENTICATION.name());
             own.putIfAbsent(ServerKeys.BROKER_ALLOW.name(), ServerKeys.OPERATOR_ALLOW.defaultValue());
         }
-        own.put("dataDir", folder.resolve("nameserver").toString());
+        own.put("dataDir", directory.resolve("nameserver").toString());
         flags.forEach((name, value) -> {
             if (name.startsWith(NAME_SERVER_PREFIX)) {
                 own.put(name.substring(NAME_SERVER_PREFIX.length()), value);
@@ -61,7 +61,7 @@ record StandaloneConfig(@Nullable Path file, Map<String, String> flags, Path fol
                         "brokerName",
                         "broker-a",
                         "storePathRootDir",
-                        folder.resolve("broker").toString()));
+                        directory.resolve("broker").toString()));
         if (file != null) {
             reader.file(file);
         }

@@ -98,8 +98,8 @@ class AllLimitsTest {
         // The first start replays the log, and the second reads full snapshots.
         for (int start = 0; start < 2; start++) {
             try (ServerProcess broker = start()) {
-                // Topics take what the clients have left. Without the restored tables, they would reach their own limit
-                // first.
+                // Topics use the budget that the clients left. Without the restored tables, they would reach their own
+                // limit first.
                 int first = 1_000 * (start + 1);
                 assertThat(fill(Map.of("topics", round -> all(1, n -> new CreateTopics(topics(first + round)))))
                                 .get("topics"))

@@ -29,7 +29,7 @@ class ArchitectureTest {
             .importPackages("io.pharos");
 
     @Test
-    void everyModuleIsLookedAt() {
+    void everyModuleIsImported() {
         for (String module : List.of(
                 "base",
                 "protocol",
@@ -50,7 +50,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void dependenceGoesOneWay() {
+    void moduleDependenciesGoOneWay() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("base")
@@ -167,7 +167,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theHttpPackageIsUsedWhereAServerIsPutTogetherAndKnowsNothingOfIt() {
+    void httpPackageIsUsedOnlyByServerAssemblyAndIsIndependentOfIt() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(

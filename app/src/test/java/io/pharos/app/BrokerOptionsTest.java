@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the options of a broker come to. */
+/** Tests the settings that result from a broker's options. */
 class BrokerOptionsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aDataFolderTakesTheCommitLogAlongThatTheFileHasInItsOwn() throws IOException {
+    void commitLogInsideTheStoreFollowsTheDataDirectory() throws IOException {
         String file = file("storePathRootDir=/store/a", "storePathCommitLog=/store/a/commitlog");
 
         assertThat(settings("-c", file)).contains("storePathRootDir=/store/a", "storePathCommitLog=/store/a/commitlog");
@@ -53,7 +53,7 @@ class BrokerOptionsTest {
     @Test
     void enableProxyServesGrpcOnThePortOfTheProxysFile() throws IOException {
         String proxy = Files.writeString(
-                        folder.resolve("rmq-proxy.json"),
+                        directory.resolve("rmq-proxy.json"),
                         "{\"rocketMQClusterName\": \"DefaultCluster\", \"grpcServerPort\": 8091, \"useEndpointPortFromRequest\": true}")
                 .toString();
 
@@ -69,7 +69,7 @@ class BrokerOptionsTest {
     }
 
     private String proxyFile(String members) throws IOException {
-        return Files.writeString(folder.resolve("rmq-proxy.json"), "{" + members + "}")
+        return Files.writeString(directory.resolve("rmq-proxy.json"), "{" + members + "}")
                 .toString();
     }
 
@@ -135,7 +135,7 @@ class BrokerOptionsTest {
     }
 
     private String file(String... lines) throws IOException {
-        return Files.write(folder.resolve("broker.conf"), List.of(lines)).toString();
+        return Files.write(directory.resolve("broker.conf"), List.of(lines)).toString();
     }
 
     private static List<String> settings(String... options) {

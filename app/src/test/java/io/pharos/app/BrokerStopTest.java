@@ -20,24 +20,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker in a process of its own that is told to stop. */
+/** Tests the shutdown of a broker process. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
 class BrokerStopTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theExitCodeAndALineSayWhatIsLeftBehind() throws Exception {
+    void exitCodeAndMessageReportPendingWork() throws Exception {
         String address = "127.0.0.1:" + TestPorts.reserve();
-        try (ServerProcess broker = ServerProcess.broker(address, folder)) {
+        try (ServerProcess broker = ServerProcess.broker(address, directory)) {
             broker.untilReady();
             assertThat(broker.stop()).isEqualTo(ServerProcess.ENDED_BY_SIGTERM);
             assertThat(broker.errors()).isEmpty();
         }
-        try (ServerProcess broker = ServerProcess.broker(address, folder)) {
+        try (ServerProcess broker = ServerProcess.broker(address, directory)) {
             broker.untilReady();
             sendDelayed(address);
             assertThat(broker.stop()).isEqualTo(Broker.LeftBehind.EXIT_CODE);
@@ -46,7 +46,10 @@ class BrokerStopTest {
         }
     }
 
-    /** A supervisor may take the one for a success, and must start a broker again after the other. */
+    /**
+     * A supervisor may treat the code for pending messages as success, but must restart a broker that ran out of
+     * memory.
+     */
     @Test
     void aProcessThatRunsOutOfMemoryEndsWithAnotherCode() throws Exception {
         try (ServerProcess greedy = new ServerProcess(Greedy.class, List.of())) {
@@ -54,7 +57,7 @@ class BrokerStopTest {
         }
     }
 
-    /** Wants more memory than there is. */
+    /** Allocates more memory than the heap has. */
     static final class Greedy {
         private Greedy() {}
 
@@ -83,8 +86,8 @@ class BrokerStopTest {
         try (EventLoop timer = new EventLoop("test-timer");
                 RemotingClient client =
                         new RemotingClient("test", RemotingClientConfig.DEFAULT, Clock.system(), timer)) {
-            assertThat(client.call(address, message, PATIENCE)
-                            .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+            assertThat(client.call(address, message, TIMEOUT)
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .code())
                     .isZero();
         }

@@ -22,7 +22,7 @@ class ConfigSourcesTest {
     private final StringWriter err = new StringWriter();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -76,7 +76,7 @@ class ConfigSourcesTest {
 
     @Test
     void tlsFileCannotPretendToEnforceTls() throws IOException {
-        Path tls = Files.writeString(folder.resolve("tls.properties"), "tls.server.mode=enforcing");
+        Path tls = Files.writeString(directory.resolve("tls.properties"), "tls.server.mode=enforcing");
         String file = file("tls.config.file=" + tls, "UTF-8");
 
         assertThat(run("nameserver", "-p", "-c", file)).isEqualTo(ServerRun.FAILED);
@@ -122,7 +122,7 @@ class ConfigSourcesTest {
         StandaloneConfig configs = new StandaloneConfig(
                 Path.of(file("brokerName=x\nlistenPort=1234\noperatorAllow=*\nnamesrvAddr=other:1", "UTF-8")),
                 Map.of("bindAddress", "0.0.0.0", "brokerName", "y", "nameserver.orderMessageEnable", "true"),
-                folder);
+                directory);
 
         BrokerConfig broker = configs.broker("127.0.0.1:9876");
 
@@ -133,7 +133,7 @@ class ConfigSourcesTest {
     }
 
     private String file(String text, String charset) throws IOException {
-        return Files.writeString(folder.resolve("server.conf"), text, Charset.forName(charset))
+        return Files.writeString(directory.resolve("server.conf"), text, Charset.forName(charset))
                 .toString();
     }
 

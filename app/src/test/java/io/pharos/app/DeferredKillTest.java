@@ -59,9 +59,9 @@ class DeferredKillTest {
     }
 
     @Test
-    void nothingIsLostRepeatedOrEarly(@TempDir Path folder) throws Exception {
+    void nothingIsLostRepeatedOrEarly(@TempDir Path directory) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            try (ServerProcess process = ServerProcess.broker(address, folder)) {
+            try (ServerProcess process = ServerProcess.broker(address, directory)) {
                 process.untilReady();
                 int target = numbers.get() + 1_200;
                 CompletableFuture<?> load = CompletableFuture.runAsync(this::sendUntilKilled);
@@ -71,7 +71,7 @@ class DeferredKillTest {
                 assertThat(numbers.get()).isGreaterThan(target);
             }
         }
-        try (ServerProcess process = ServerProcess.broker(address, folder)) {
+        try (ServerProcess process = ServerProcess.broker(address, directory)) {
             process.untilReady();
             // Producers repeat every commit: those that were applied before a kill must not deliver again.
             commits.values().forEach(commit -> broker.call(commit, ResponseCode.SYSTEM_ERROR));

@@ -29,7 +29,7 @@ class DiskFaultsTest {
     private static final int LARGE = 300_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ReplicaRig rig;
 
@@ -39,7 +39,7 @@ class DiskFaultsTest {
     }
 
     private List<String> groupWithMessages(int replicas, int count, int bytes, String... settings) throws Exception {
-        rig = new ReplicaRig(folder, 1, settings);
+        rig = new ReplicaRig(directory, 1, settings);
         rig.startGroup(replicas);
         List<String> sent = new ArrayList<>(rig.send(1, "m", count, bytes));
         rig.awaitHealthy();
@@ -127,8 +127,8 @@ class DiskFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void replicaBehindRetentionCopiesTheLogAgain(boolean controlled) throws Exception {
-        rig = new ReplicaRig(folder, 1, "minInSyncReplicas=1", "enableControllerMode=" + controlled);
+    void replicaThatLagsPastRetentionCopiesTheLogAgain(boolean controlled) throws Exception {
+        rig = new ReplicaRig(directory, 1, "minInSyncReplicas=1", "enableControllerMode=" + controlled);
         String[] slave = controlled ? new String[0] : new String[] {"brokerRole=SLAVE", "brokerId=1"};
         rig.start(1);
         rig.start(2, slave);
@@ -157,7 +157,7 @@ class DiskFaultsTest {
 
     @Test
     void fixedSlaveKeepsTheLastCopyWhenItsMasterHasLostTheLog() throws Exception {
-        rig = new ReplicaRig(folder, 1, "enableControllerMode=false");
+        rig = new ReplicaRig(directory, 1, "enableControllerMode=false");
         rig.start(1);
         rig.start(2, "brokerRole=SLAVE", "brokerId=1");
         List<String> sent = rig.send(1, "m", 3, 10);

@@ -140,7 +140,7 @@ class DrainTest {
     }
 
     @Test
-    void whatCannotBeCheckedIsNotSafe() {
+    void uncheckedStateIsNotSafe() {
         Drain drain = drain(false);
         assertThat(settle(drain).safeToStop()).isTrue();
         cluster.nameServer(1).close();
@@ -191,7 +191,7 @@ class DrainTest {
     }
 
     @Test
-    void handoverKeepsWhatWouldBeEarlyOrIsRejected() throws Exception {
+    void handoverKeepsMessagesThatWouldBeEarlyOrAreRejected() throws Exception {
         send(old, "orders", "early", "DELAY=" + TWO_HOURS);
         send(old, "orders", "small", "DELAY=17");
         send(old, "orders", "large".repeat(100), "DELAY=17");

@@ -43,10 +43,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The command against a name server in this process. */
 @Timeout(180)
 class ExplainCommandTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final EventLoop timer = new EventLoop("test-timer");
     private RemotingClient client;
@@ -62,7 +62,7 @@ class ExplainCommandTest {
                                 "listenPort", "0",
                                 "metricsPort", "-1",
                                 "clientAllow", "127.0.0.0/8",
-                                "dataDir", folder.toString()))
+                                "dataDir", directory.toString()))
                         .build(),
                 Clock.system());
     }
@@ -86,7 +86,7 @@ class ExplainCommandTest {
                                 "metricsPort", "-1",
                                 "clientSigned", "true",
                                 "credentialsFile", one.toString(),
-                                "dataDir", folder.resolve("signed").toString()))
+                                "dataDir", directory.resolve("signed").toString()))
                         .build(),
                 Clock.system());
 
@@ -94,18 +94,18 @@ class ExplainCommandTest {
         assertThat(explain("orders", "--credentials", one.toString()).out()).startsWith("orders: not found");
         Path two = credentials("two.json", "{\"credentials\": []}");
         assertThat(explain("orders", "--credentials", two.toString()).err()).contains("has 0 credentials");
-        assertThat(explain("orders", "--credentials", folder.resolve("none").toString())
+        assertThat(explain("orders", "--credentials", directory.resolve("none").toString())
                         .err())
                 .contains("is not there");
     }
 
     private Path credentials(String name, String text) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), text);
+        Path file = Files.writeString(directory.resolve(name), text);
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
-    void aFencedTopicIsShownForPeople() throws Exception {
+    void fencedTopicIsShownAsText() throws Exception {
         register("a", "orders");
         call(new SetFence(null, "a", null, "dr\u202eain", null));
 
@@ -129,7 +129,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void theAnswerIsPrintedAsItIsForPrograms() throws Exception {
+    void jsonOptionPrintsTheRawResponse() throws Exception {
         register("a", "orders");
 
         Outcome outcome = explain("orders", "--json", "--zone", "z1", "--client", "127.0.0.1");
@@ -143,7 +143,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void whoGetsNoRouteIsAnotherExitCode() throws Exception {
+    void missingRouteHasItsOwnExitCode() throws Exception {
         assertThat(explain("orders").code()).isEqualTo(1);
         assertThat(explain("orders").out()).startsWith("orders: not found (code 17)\nno broker has registered");
         register("a", "orders");
@@ -163,8 +163,8 @@ class ExplainCommandTest {
     }
 
     @Test
-    void aNameServerThatDoesNotKnowTheRequestIsNoPharos() throws Exception {
-        try (RemotingServer stock = RemotingServer.builder(
+    void unsupportedRequestIsReportedAsNotPharos() throws Exception {
+        try (RemotingServer apache = RemotingServer.builder(
                         RemotingServerConfig.builder()
                                 .bindAddress("127.0.0.1")
                                 .listenPort(0)
@@ -174,14 +174,14 @@ class ExplainCommandTest {
                         timer)
                 .name("stock")
                 .start()) {
-            Outcome outcome = explainAt("127.0.0.1:" + stock.port(), "orders");
+            Outcome outcome = explainAt("127.0.0.1:" + apache.port(), "orders");
             assertThat(outcome.code()).isEqualTo(2);
             assertThat(outcome.err()).contains("does not know EXPLAIN_ROUTE; it is not a name server of Pharos");
         }
     }
 
     @Test
-    void nobodyThereIsSaidWithTheAddress() throws Exception {
+    void unreachableNameServerIsReportedWithItsAddress() throws Exception {
         int port = TestPorts.reserve();
         Outcome outcome = explainAt("127.0.0.1:" + port, "orders");
         assertThat(outcome.code()).isEqualTo(2);
@@ -200,7 +200,7 @@ class ExplainCommandTest {
         "explain orders -n nowhere, [nowhere] must be HOST:PORT of one name server",
         "explain orders -n a:1;b, [a:1;b] must be HOST:PORT of one name server",
     })
-    void aBadOptionIsNoAnswer(String arguments, String named) {
+    void badOptionHasTheExitCodeOfNoResponse(String arguments, String named) {
         Outcome outcome = run(arguments.split(" ", -1));
         assertThat(outcome.code()).isEqualTo(2);
         assertThat(outcome.err()).contains(named).endsWith("see 'pharos explain --help'");
@@ -227,8 +227,8 @@ class ExplainCommandTest {
     }
 
     private void call(Request request) throws Exception {
-        Command answer = client.call(server.address(), request, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        assertThat(answer.code()).as(String.valueOf(answer.remark())).isZero();
+        Command response = client.call(server.address(), request, TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(response.code()).as(String.valueOf(response.remark())).isZero();
     }
 
     private Outcome explain(String topic, String... options) {

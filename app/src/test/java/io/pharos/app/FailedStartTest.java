@@ -30,13 +30,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Starts that cannot succeed: one line on standard error that names the input and the remedy, and an exit code. */
+/** Each failed startup gives an exit code and one line on standard error that names the input and the remedy. */
 @Timeout(180)
 class FailedStartTest {
     private static final String NOT_STARTED = "pharos: name server not started: ";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aPortInUse() throws IOException {
@@ -86,7 +86,7 @@ class FailedStartTest {
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1", "nowhere.invalid", "'no such host'"})
-    void anAddressOfAnotherMachineOrOfNone(String host) {
+    void aForeignOrUnresolvableAddress(String host) {
         failsToStart("--listen", host + ":0")
                 .startsWith(NOT_STARTED + "cannot listen on " + host + ":0: address not available (")
                 .endsWith("); choose a bindAddress of this machine")
@@ -95,8 +95,8 @@ class FailedStartTest {
 
     @ParameterizedTest
     @CsvSource({"--listen, nowhere.invalid:10911, bindAddress", "--set, brokerIP1=nowhere.invalid, brokerIP1"})
-    void aBrokerWithANameThatNobodyKnows(String option, String value, String key) {
-        Outcome outcome = run("broker", option, value, "--data", folder.toString());
+    void aBrokerWithAnUnresolvableName(String option, String value, String key) {
+        Outcome outcome = run("broker", option, value, "--data", directory.toString());
 
         assertThat(outcome.code()).isEqualTo(-1);
         assertThat(outcome.line())
@@ -106,8 +106,8 @@ class FailedStartTest {
 
     @Test
     void aConfigurationFileThatIsNotThereOrCannotBeRead() throws IOException {
-        Path malformed = Files.writeString(folder.resolve("malformed.properties"), "listenPort=\\u12\n");
-        for (Path file : List.of(folder.resolve("missing.properties"), folder, malformed)) {
+        Path malformed = Files.writeString(directory.resolve("malformed.properties"), "listenPort=\\u12\n");
+        for (Path file : List.of(directory.resolve("missing.properties"), directory, malformed)) {
             failsToStart("-c", file.toString())
                     .startsWith(NOT_STARTED + "invalid configuration: cannot read file " + file + " (")
                     .endsWith("); give the path of a readable properties file");
@@ -115,9 +115,9 @@ class FailedStartTest {
     }
 
     @Test
-    void severalBadValuesOfAFileAreToldTogether() throws IOException {
+    void severalBadValuesAreReportedTogether() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("ns.properties"), "listenPort=70000\nclientSigned=ja\nfrmeMaxLength=1\n");
+                directory.resolve("ns.properties"), "listenPort=70000\nclientSigned=ja\nfrmeMaxLength=1\n");
 
         failsToStart("-c", file.toString())
                 .startsWith(NOT_STARTED + "invalid configuration: ")
@@ -126,8 +126,8 @@ class FailedStartTest {
     }
 
     @Test
-    void aTextThatNoPathCanBe() throws IOException {
-        Path file = Files.writeString(folder.resolve("ns.properties"), "kvConfigPath=/tmp/a\\u0000b\n");
+    void anInvalidPath() throws IOException {
+        Path file = Files.writeString(directory.resolve("ns.properties"), "kvConfigPath=/tmp/a\\u0000b\n");
 
         failsToStart("-c", file.toString())
                 .isEqualTo(NOT_STARTED + "invalid configuration: kvConfigPath=[/tmp/a?b] in file ns.properties:"
@@ -149,7 +149,7 @@ class FailedStartTest {
 
     @Test
     void aBadPortOfStandalone() {
-        Outcome outcome = run("standalone", "--port", "http", "--data", folder.toString());
+        Outcome outcome = run("standalone", "--port", "http", "--data", directory.toString());
 
         assertThat(outcome.code()).isEqualTo(-1);
         assertThat(outcome.line())
@@ -177,8 +177,8 @@ class FailedStartTest {
     }
 
     @Test
-    void aDataFolderThatIsAFileOrBelowOne() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "x");
+    void aDataDirectoryThatIsAFileOrBelowOne() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "x");
         for (Path data :
                 List.of(file, file.resolve("below"), file.resolve("far").resolve("below"))) {
             failsOn(data)
@@ -188,8 +188,8 @@ class FailedStartTest {
     }
 
     @Test
-    void aDataFolderThatCannotBeWrittenTo() {
-        // Where even the superuser, whom permissions don't stop, can make no folder.
+    void anUnwritableDataDirectory() {
+        // Even the superuser, who ignores permissions, cannot create a directory there.
         Path data = Path.of("/proc/self/pharos");
         Assumptions.assumeTrue(Files.isDirectory(Path.of("/proc/self")));
 
@@ -199,8 +199,8 @@ class FailedStartTest {
     }
 
     @Test
-    void aStoreFolderThatIsAFileOrCannotBeWrittenTo() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "x");
+    void aStoreDirectoryThatIsAFileOrUnwritable() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "x");
         brokerFailsOn(file)
                 .isEqualTo("pharos: broker not started: store directory " + file + " cannot be used (" + file
                         + " is not a directory); give a writable directory as storePathRootDir (--data)");
@@ -213,8 +213,8 @@ class FailedStartTest {
     }
 
     @Test
-    void aStoreFolderThatAnotherBrokerHas() throws IOException {
-        Path data = folder.resolve("store");
+    void aStoreDirectoryInUseByAnotherBroker() throws IOException {
+        Path data = directory.resolve("store");
         Files.createDirectories(data);
         try (FileChannel other =
                         FileChannel.open(data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -230,8 +230,8 @@ class FailedStartTest {
 
     @ParameterizedTest
     @CsvSource({"kvConfig.json", "live.gen-1", "lock"})
-    void aFolderWhereAFileOfTheServerShouldBe(String name) throws IOException {
-        Path data = folder.resolve("data");
+    void aDirectoryInPlaceOfAServerFile(String name) throws IOException {
+        Path data = directory.resolve("data");
         Files.createDirectories(data.resolve(name).resolve("inside"));
 
         failsOn(data)
@@ -252,7 +252,7 @@ class FailedStartTest {
 
     @Test
     void aFailedStartLeavesNoThreadAndNoLock() throws Exception {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (ServerSocket other = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress())) {
             for (int i = 0; i < 3; i++) {
                 failsToStart("--listen", "127.0.0.1:" + other.getLocalPort(), "--data", data.toString())
@@ -278,7 +278,7 @@ class FailedStartTest {
                     "--set",
                     "metricsPort=0",
                     "--data",
-                    folder.resolve("broker").toString());
+                    directory.resolve("broker").toString());
             assertThat(outcome.line()).contains("address in use");
         }
         Awaitility.await()
@@ -314,7 +314,7 @@ class FailedStartTest {
             arguments.addAll(List.of("--listen", "127.0.0.1:0"));
         }
         if (!given.contains("--data")) {
-            arguments.addAll(List.of("--data", folder.resolve("data").toString()));
+            arguments.addAll(List.of("--data", directory.resolve("data").toString()));
         }
         arguments.addAll(given);
         Outcome outcome = run(arguments.toArray(new String[0]));

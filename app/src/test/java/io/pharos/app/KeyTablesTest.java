@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the manuals say of the keys is what the servers do. */
+/** Checks that the documented configuration keys match the servers. */
 class KeyTablesTest {
 
     private static final List<ConfigKey<?>> SHARED = keys(Object.class);
@@ -66,7 +66,7 @@ class KeyTablesTest {
     }
 
     private static String row(ConfigKey<?> key) {
-        // Where the default depends on something, the sentence has it.
+        // If a default depends on something else, the description states it.
         String unset =
                 key.sentence().contains("by default") ? "" : key.defaultValue().toString();
         String values = key.range()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests of the longest frame whose parts would take up the memory of a broker, which ends when it has none left. */
+/** Sends maximum-size frames whose decoded parts would exhaust a broker's heap and so end its process. */
 @Timeout(180)
 @Tag(Tags.INTEGRATION)
 class LargeRequestTest {
@@ -30,25 +30,25 @@ class LargeRequestTest {
     private static final int MAX_OFFSET = 30;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aBrokerRefusesThemAndGoesOn() throws Exception {
+    void brokerRejectsOversizedRequestsAndKeepsServing() throws Exception {
         int port = TestPorts.reserve();
-        try (ServerProcess broker = ServerProcess.broker("127.0.0.1:" + port, folder)) {
+        try (ServerProcess broker = ServerProcess.broker("127.0.0.1:" + port, directory)) {
             broker.untilReady();
 
-            assertThat(answerTo(port, millionsOfFields())).isNull();
-            assertThat(answerTo(port, request(HEART_BEAT, millionsOfTags())))
+            assertThat(responseTo(port, millionsOfFields())).isNull();
+            assertThat(responseTo(port, request(HEART_BEAT, millionsOfTags())))
                     .extracting(Command::remark)
                     .asString()
                     .contains("a client may subscribe to 100000 tags in all");
-            assertThat(answerTo(port, request(HEART_BEAT, hundredsOfThousandsOfGroups())))
+            assertThat(responseTo(port, request(HEART_BEAT, hundredsOfThousandsOfGroups())))
                     .extracting(Command::remark)
                     .asString()
                     .contains("a client may name 2000 consumer groups");
 
-            assertThat(answerTo(port, request(MAX_OFFSET, ""))).isNotNull();
+            assertThat(responseTo(port, request(MAX_OFFSET, ""))).isNotNull();
             assertThat(broker.isAlive()).isTrue();
         }
     }
@@ -65,7 +65,7 @@ class LargeRequestTest {
                 .array();
     }
 
-    /** Each subscription has as many as it may have. */
+    /** Each subscription has the maximum number of tags. */
     private static String millionsOfTags() {
         StringBuilder tags = new StringBuilder("\"0\"");
         for (int i = 1; i < 4096; i++) {
@@ -94,7 +94,7 @@ class LargeRequestTest {
     }
 
     /** Null when the connection is closed instead. */
-    private static @Nullable Command answerTo(int port, byte[] request) throws Exception {
+    private static @Nullable Command responseTo(int port, byte[] request) throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(request);
             DataInputStream in = new DataInputStream(socket.getInputStream());

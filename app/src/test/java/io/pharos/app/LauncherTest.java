@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script that starts everything. */
+/** Tests the launcher script. */
 @Tag(Tags.INTEGRATION)
 class LauncherTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aCopyWithoutSourcesRunsAsItIs() throws Exception {
@@ -33,8 +33,8 @@ class LauncherTest {
     }
 
     @Test
-    void aLogThatCannotBeWrittenEndsTheStart() throws Exception {
-        Path file = Files.createFile(folder.resolve("file"));
+    void unwritableLogFailsStartup() throws Exception {
+        Path file = Files.createFile(directory.resolve("file"));
 
         Process process = run(Map.of("PHAROS_LOG_DIR", file.toString()));
 
@@ -58,7 +58,7 @@ class LauncherTest {
     @CsvSource({"17.0.9, false", "25, true"})
     void passesOnlyOptionsThatTheJdkKnows(String version, boolean knowsUnsafeOption) throws Exception {
         Files.writeString(
-                Files.createDirectories(folder.resolve("jdk")).resolve("release"),
+                Files.createDirectories(directory.resolve("jdk")).resolve("release"),
                 "JAVA_VERSION=\"" + version + "\"\n");
 
         String options = run(Map.of("SHOW_OPTIONS", "1")).inputReader().readLine();
@@ -87,15 +87,15 @@ class LauncherTest {
     }
 
     private Process run(Map<String, String> environment) throws IOException {
-        Path script = Files.copy(Path.of("..", "pharos"), folder.resolve("pharos"));
+        Path script = Files.copy(Path.of("..", "pharos"), directory.resolve("pharos"));
         Files.createFile(
-                Files.createDirectories(folder.resolve("app/target/pharos")).resolve("built"));
-        Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
+                Files.createDirectories(directory.resolve("app/target/pharos")).resolve("built"));
+        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho started ${SHOW_CHARSET:+$(locale charmap)} ${SHOW_OPTIONS:+\"$@\"}\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         ProcessBuilder start = new ProcessBuilder("bash", script.toString(), "broker").redirectErrorStream(true);
-        start.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
+        start.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
         start.environment().putAll(environment);
         return start.start();
     }

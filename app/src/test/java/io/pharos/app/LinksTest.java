@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Links between the documents lead somewhere. */
+/** Checks that the links between documents resolve. */
 class LinksTest {
     private static final Path HOME = Path.of("..");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
@@ -38,7 +38,7 @@ class LinksTest {
         }
     }
 
-    /** As code hosts make it of a heading. */
+    /** Derives the anchor of a heading as code hosting sites do. */
     private static String anchor(String heading) {
         return heading.replaceFirst("^#+ ", "")
                 .toLowerCase(Locale.ROOT)

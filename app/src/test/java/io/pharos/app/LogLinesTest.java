@@ -21,7 +21,7 @@ class LogLinesTest {
             Pattern.compile("(?:\\{}|[A-Za-z][A-Za-z,'()\\- ]*[A-Za-z)])(?: [a-zA-Z]+=\\[[^\\[\\]]*])*");
 
     @Test
-    void everyLineHasWordsAndValuesByName() throws IOException {
+    void everyLineHasAMessageAndNamedValues() throws IOException {
         List<String> texts = texts();
 
         assertThat(texts)
@@ -46,7 +46,7 @@ class LogLinesTest {
         return texts;
     }
 
-    /** The first argument, whose parts may be joined by plus; what is no literal is no line of this form. */
+    /** Matches the first argument, which may be concatenated literals. Other expressions are not checked. */
     private static String text(String source, int begin) {
         StringBuilder text = new StringBuilder();
         Matcher part = TEXT.matcher(source);

@@ -19,7 +19,7 @@ class OkToStopTest {
     private static final String YES = "OK to stop";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ReplicaRig rig;
 
@@ -30,7 +30,7 @@ class OkToStopTest {
 
     @Test
     void oneReplicaAtATimeGetsAYesAlsoAfterTheControllersRestarted() throws Exception {
-        rig = new ReplicaRig(folder, 3);
+        rig = new ReplicaRig(directory, 3);
         rig.startGroup(3);
         List<CompletableFuture<String>> answers = Stream.of(1, 2, 3)
                 .map(machine -> CompletableFuture.supplyAsync(
@@ -68,7 +68,7 @@ class OkToStopTest {
 
     @Test
     void controllersKeepTheirQuorum() throws Exception {
-        rig = new ReplicaRig(folder, 3);
+        rig = new ReplicaRig(directory, 3);
         rig.startGroup(2);
         rig.awaitOutput("ok-to-stop " + address(2), "would have 1; add a replica");
         rig.awaitOutput("ok-to-stop " + rig.controller(1), YES + " name server " + rig.nameServer(1));
@@ -84,7 +84,7 @@ class OkToStopTest {
 
     @Test
     void brokerWithoutReplicasNeedsItsWritesStopped() throws Exception {
-        rig = new ReplicaRig(folder, 1);
+        rig = new ReplicaRig(directory, 1);
         rig.start(1, "enableControllerMode=false");
         rig.awaitOutput("ok-to-stop " + address(1), "pharos fence set b");
         assertThat(rig.run("ok-to-stop " + rig.nameServer(1))).contains("the only name server");

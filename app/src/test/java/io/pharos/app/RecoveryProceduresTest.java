@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.INTEGRATION)
 class RecoveryProceduresTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ReplicaRig rig;
 
@@ -32,7 +32,7 @@ class RecoveryProceduresTest {
 
     @Test
     void forcedElectionCostsTheStateNothingButTheLostRecords() throws Exception {
-        rig = new ReplicaRig(folder, 1);
+        rig = new ReplicaRig(directory, 1);
         rig.startGroup(3);
         List<String> sent = rig.send(1, "m", 1, 10);
         rig.stop(2);
@@ -60,7 +60,7 @@ class RecoveryProceduresTest {
 
     @Test
     void forcedElectionChoosesTheLatestEpochBeforeTheLongestLog() throws Exception {
-        rig = new ReplicaRig(folder, 1, "minInSyncReplicas=1");
+        rig = new ReplicaRig(directory, 1, "minInSyncReplicas=1");
         rig.startGroup(3);
         List<String> sent = new ArrayList<>(rig.send(1, "m", 1, 10));
         rig.stop(2);
@@ -91,7 +91,7 @@ class RecoveryProceduresTest {
 
     @Test
     void lostMachineIsReplacedAndRemoved() throws Exception {
-        rig = new ReplicaRig(folder, 1);
+        rig = new ReplicaRig(directory, 1);
         rig.startGroup(3);
         List<String> sent = rig.send(1, "m", 3, 10);
         rig.awaitOutput("replica remove b 3", "is running or in the sync state set");
@@ -111,7 +111,7 @@ class RecoveryProceduresTest {
 
     @Test
     void commandsFindAllControllersWhenTheBrokersNameOnlyOne() throws Exception {
-        rig = new ReplicaRig(folder, 3);
+        rig = new ReplicaRig(directory, 3);
         for (int machine = 1; machine <= 2; machine++) {
             rig.start(machine, "controllerAddr=" + rig.controller(1));
         }
@@ -165,7 +165,7 @@ class RecoveryProceduresTest {
     }
 
     private List<String> loseTwoMachines() throws Exception {
-        rig = new ReplicaRig(folder, 3);
+        rig = new ReplicaRig(directory, 3);
         rig.startGroup(3);
         List<String> sent = rig.send(1, "m", 3, 10);
         rig.stopNameServers();
@@ -181,7 +181,7 @@ class RecoveryProceduresTest {
 
     @Test
     void runningGroupSurvivesTheLossOfAllControllerDirectories() throws Exception {
-        rig = new ReplicaRig(folder, 1);
+        rig = new ReplicaRig(directory, 1);
         rig.startGroup(2);
         List<String> sent = new ArrayList<>(rig.send(1, "before", 1, 10));
         rig.stopNameServers();
@@ -204,8 +204,8 @@ class RecoveryProceduresTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void singleBrokerBecomesAGroupAndGoesOnMeanwhile(boolean emptyReplicaFirst) throws Exception {
-        rig = new ReplicaRig(folder, 1);
+    void singleBrokerBecomesAGroupAndKeepsServing(boolean emptyReplicaFirst) throws Exception {
+        rig = new ReplicaRig(directory, 1);
         rig.start(1, "enableControllerMode=false");
         List<String> sent = new ArrayList<>(rig.send(1, "single", 2, 10));
         rig.stop(1);

@@ -39,7 +39,7 @@ final class ReplicaRig implements AutoCloseable {
     static final String TOPIC = "orders";
     static final int SEGMENT = 1 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> nameServerPorts = new ArrayList<>();
     private final List<String> controllers = new ArrayList<>();
     private final Map<Integer, NameServer> nameServers = new HashMap<>();
@@ -64,16 +64,16 @@ final class ReplicaRig implements AutoCloseable {
     };
 
     /** Starts the name servers. Settings are {@code key=value}, for all brokers. */
-    ReplicaRig(Path folder, int controllerCount, String... settings) throws Exception {
-        this(folder, controllerCount, Map.of(), settings);
+    ReplicaRig(Path directory, int controllerCount, String... settings) throws Exception {
+        this(directory, controllerCount, Map.of(), settings);
     }
 
     /** The same with more settings for all name servers. */
-    ReplicaRig(Path folder, int controllerCount, Map<String, String> forNameServers, String... settings)
+    ReplicaRig(Path directory, int controllerCount, Map<String, String> forNameServers, String... settings)
             throws Exception {
         founders = controllerCount;
         nameServerSettings.putAll(forNameServers);
-        this.folder = folder;
+        this.directory = directory;
         this.settings = List.of(settings);
         for (int i = 0; i < controllerCount; i++) {
             nameServerPorts.add(TestPorts.reserve());
@@ -156,11 +156,11 @@ final class ReplicaRig implements AutoCloseable {
     }
 
     Path nameServerDirectory(int machine) {
-        return folder.resolve("nameserver" + machine);
+        return directory.resolve("nameserver" + machine);
     }
 
     Path directory(int machine) {
-        return folder.resolve("broker" + machine);
+        return directory.resolve("broker" + machine);
     }
 
     Path segment(int machine, int index) {
@@ -245,7 +245,7 @@ final class ReplicaRig implements AutoCloseable {
     }
 
     void moveAway(Path path) throws IOException {
-        Files.move(path, Files.createTempDirectory(folder, "moved").resolve("moved"));
+        Files.move(path, Files.createTempDirectory(directory, "moved").resolve("moved"));
     }
 
     BrokerClient broker(int machine) {

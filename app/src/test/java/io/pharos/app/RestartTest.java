@@ -33,7 +33,7 @@ class RestartTest {
     private static final String SERVERS = "{\"accessKey\":\"servers\",\"secretKey\":\"server-secret\"}";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ReplicaRig rig;
     private CommandHook hook;
@@ -41,7 +41,7 @@ class RestartTest {
 
     @BeforeEach
     void createHook() throws IOException {
-        hook = new CommandHook(folder);
+        hook = new CommandHook(directory);
     }
 
     @AfterEach
@@ -52,15 +52,15 @@ class RestartTest {
     @Test
     void securedClusterRestartsInOrderAndResumesAfterAFailure() throws Exception {
         Path admin = Files.writeString(
-                folder.resolve("admin.json"),
+                directory.resolve("admin.json"),
                 "{\"credentials\":[{\"accessKey\":\"admin\",\"secretKey\":\"admin-secret\"}]}");
         Path key = Files.writeString(
-                folder.resolve("users.key"), Base64.getEncoder().encodeToString(new byte[32]));
+                directory.resolve("users.key"), Base64.getEncoder().encodeToString(new byte[32]));
         for (Path secret : List.of(admin, key)) {
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
         }
         rig = new ReplicaRig(
-                folder,
+                directory,
                 3,
                 Map.of("authenticationEnabled", "true", "innerClientAuthenticationCredentials", SERVERS),
                 "authenticationEnabled=true",
@@ -115,7 +115,7 @@ class RestartTest {
 
     @Test
     void brokersWithoutReplicasAreFencedWhileTheOperatorRestartsThem() throws Exception {
-        rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
+        rig = new ReplicaRig(directory, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
         rig.start(1);
         rig.awaitOutput("topic create orders", " ok ");
         rig.awaitOutput(
@@ -134,7 +134,7 @@ class RestartTest {
 
     @Test
     void restartThatWasFinishedByHandIsNotResumedByTheNextOne() throws Exception {
-        rig = new ReplicaRig(folder, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
+        rig = new ReplicaRig(directory, 1, "enableControllerMode=false", "permissionGraceSeconds=0");
         rig.start(1);
         rig.awaitOutput("topic create orders", " ok ");
         String restart = "restart --force --exec " + hook.command();
@@ -164,7 +164,7 @@ class RestartTest {
 
     @Test
     void deadGroupIsNamedUntilItIsRemoved() throws Exception {
-        rig = new ReplicaRig(folder, 1, "minInSyncReplicas=1");
+        rig = new ReplicaRig(directory, 1, "minInSyncReplicas=1");
         rig.start(1);
         rig.start(2, "brokerName=lost");
         rig.awaitOutput("cluster", address(1), address(2));
@@ -186,7 +186,7 @@ class RestartTest {
 
     @Test
     void everyServerIsReplacedWhileTheOthersRun() throws Exception {
-        rig = new ReplicaRig(folder, 1);
+        rig = new ReplicaRig(directory, 1);
         rig.startGroup(3);
         List<String> sent = new ArrayList<>(rig.send(1, "m", 3, 10));
         rig.awaitOutput("fence set --topic orders --reason closed --yes", " ok ");
@@ -232,7 +232,7 @@ class RestartTest {
 
     @Test
     void controllerChangeWaitsForALeader() throws Exception {
-        rig = new ReplicaRig(folder, 3);
+        rig = new ReplicaRig(directory, 3);
         rig.awaitOutput("controller remove n7", "does not exist");
         rig.stopNameServers();
         rig.startNameServer(1);

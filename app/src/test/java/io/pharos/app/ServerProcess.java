@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A server in a process of its own, as the user starts and stops it; its memory is that of the start script. */
+/** A server process that is started and stopped as a user does, with the memory settings of the start script. */
 final class ServerProcess implements AutoCloseable {
-    /** Exit code of a server that left nothing behind. */
+    /** The exit code of a server that stopped with nothing pending. */
     static final int ENDED_BY_SIGTERM = 128 + 15;
 
     private static final String READY = "boot success. ";
@@ -42,21 +42,21 @@ final class ServerProcess implements AutoCloseable {
         out = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Starts a broker with small files in this folder. */
-    static ServerProcess broker(String address, Path folder) throws IOException {
+    /** Starts a broker with small files in this directory. */
+    static ServerProcess broker(String address, Path directory) throws IOException {
         return new ServerProcess(List.of(
                 "broker",
                 "--listen",
                 address,
                 "--data",
-                folder.toString(),
+                directory.toString(),
                 "--set",
                 "metricsPort=-1",
                 "--set",
                 "mappedFileSizeCommitLog=1048576"));
     }
 
-    /** What was printed until the server answers. */
+    /** Waits until the server is ready, and returns its output so far. */
     List<String> untilReady() throws IOException {
         List<String> lines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -85,9 +85,9 @@ final class ServerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Sends SIGTERM, and gives the exit code. */
+    /** Sends SIGTERM and returns the exit code. */
     int stop() throws InterruptedException {
-        // By its handle, because the process object would close its streams, which are still to be read.
+        // Use the handle, because the Process object would close the streams that are still to be read.
         assertThat(process.toHandle().destroy()).isTrue();
         return end();
     }
@@ -97,7 +97,7 @@ final class ServerProcess implements AutoCloseable {
         process.destroyForcibly().waitFor();
     }
 
-    /** Waits for its end, and gives the exit code. */
+    /** Waits for the process to exit and returns the exit code. */
     int end() throws InterruptedException {
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         return process.exitValue();

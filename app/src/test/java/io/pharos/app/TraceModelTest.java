@@ -51,7 +51,7 @@ class TraceModelTest {
     private static final List<String> FILTERS = List.of("red", "blue", "red || blue", "*");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** What became of a record in a group, and the events that a trace may give besides {@code unknown}. */
+    /** The actual state of a record in a group, and the events that a trace may give besides {@code unknown}. */
     private enum Fate {
         UNREAD("pending", "filtered_out"),
         HELD("held"),

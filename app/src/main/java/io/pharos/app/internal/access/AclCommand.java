@@ -217,9 +217,9 @@ public final class AclCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            CheckAccess question =
+            CheckAccess request =
                     parsed(() -> new CheckAccess(user, AclAction.parse(action), AclResource.parse(resource), sourceIp));
-            Partial<List<AccessAdmin.Decision>> decisions = new AccessAdmin(admin()).check(scope.get(), question);
+            Partial<List<AccessAdmin.Decision>> decisions = new AccessAdmin(admin()).check(scope.get(), request);
             int code = output().report("decisions", decisions, all -> {
                 Table table = new Table("BROKER", "DECISION", "REASON");
                 all.forEach(each -> table.row(each.broker(), each.allowed() ? "allow" : "deny", each.reason()));

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a file asks for. A null section is not managed by the file, and a null setting stays as it is. Each item keeps its
- * place in the file, for the faults that only the cluster's state shows.
+ * The desired state in a file. A null section is not managed by the file, and a null setting stays as it is. Each item
+ * keeps its position in the file, for errors that depend on the cluster's state.
  */
 record ClusterFile(
         @Nullable Map<String, Placed<TopicSettings>> topics,

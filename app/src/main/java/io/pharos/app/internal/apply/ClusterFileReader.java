@@ -140,7 +140,7 @@ final class ClusterFileReader {
                 keys.containsKey("allow"));
     }
 
-    /** Null if an optional reference leads nowhere. No message shows a value. */
+    /** Null if the target of an optional reference is missing. No message shows a value. */
     private @Nullable String secret(YamlValue reference, String user) {
         Map<String, YamlValue> keys = reference.isMap() ? reference.members("env", "file", "optional") : Map.of();
         String variable = optional(keys.get("env"), YamlValue::text);

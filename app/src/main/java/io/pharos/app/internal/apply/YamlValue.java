@@ -61,7 +61,7 @@ record YamlValue(String file, Node node, int line) {
         return AdminException.rejected(file + ", line " + line + ": " + cause);
     }
 
-    /** Runs a check of this value, and adds the line to its refusal. */
+    /** Runs a check of this value, and adds the line number to its error. */
     <T> T checked(Supplier<T> check) {
         try {
             return check.get();

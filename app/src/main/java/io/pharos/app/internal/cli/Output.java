@@ -23,7 +23,7 @@ public final class Output {
         return json;
     }
 
-    /** Prints a line for people. With JSON output it goes to standard error. */
+    /** Prints a human-readable line. With JSON output it goes to standard error. */
     public void line(String text) {
         (json ? command.getErr() : command.getOut()).println(Terminal.safe(text));
     }
@@ -46,7 +46,7 @@ public final class Output {
      * Prints data and the servers that are missing from it.
      *
      * @param member name of the data in JSON output
-     * @param asText prints the data for people
+     * @param asText prints the data in human-readable form
      * @return the exit code
      */
     public <T> int report(String member, Partial<T> result, Consumer<T> asText) {

@@ -6,7 +6,7 @@ import io.pharos.app.internal.cli.Output;
 import io.pharos.app.internal.cli.Times;
 import org.jspecify.annotations.Nullable;
 
-/** A drain's verdict for people. The words "safe to stop" appear only in a positive verdict. */
+/** Formats a drain's verdict. The words "safe to stop" appear only in a positive verdict. */
 final class VerdictText {
     private VerdictText() {}
 

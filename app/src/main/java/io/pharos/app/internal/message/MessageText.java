@@ -6,7 +6,7 @@ import io.pharos.app.internal.cli.Table;
 import io.pharos.protocol.message.MessageProperties;
 import java.util.List;
 
-/** Stored messages for people. */
+/** Formats stored messages as human-readable text. */
 final class MessageText {
     private static final int MAX_BODY_CHARS = 60;
 
