@@ -25,7 +25,7 @@ public final class AccessBenchmark implements Callable<Integer> {
     private static final int FEW_USERS = 10;
     private static final int FLOOD_FACTOR = 10;
 
-    enum Work {
+    enum Workload {
         UNSIGNED,
         SIGNED,
         USERS,
@@ -33,7 +33,7 @@ public final class AccessBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run; users and flood run on Pharos only")
-    private Set<Work> works = Set.of(Work.values());
+    private Set<Workload> works = Set.of(Workload.values());
 
     @Option(names = "--servers", split = ",", description = "original,pharos in the order of their turns")
     private List<Server.Kind> servers = List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS);
@@ -73,18 +73,18 @@ public final class AccessBenchmark implements Callable<Integer> {
     public Integer call() throws IOException {
         Path pharos = root.resolve("pharos");
         for (Server.Kind kind : servers) {
-            if (works.contains(Work.UNSIGNED)) {
+            if (works.contains(Workload.UNSIGNED)) {
                 unsigned(kind, pharos, "Access control off");
             }
-            boolean many = kind == Server.Kind.PHAROS && works.contains(Work.USERS);
-            if (works.contains(Work.SIGNED) || many) {
+            boolean many = kind == Server.Kind.PHAROS && works.contains(Workload.USERS);
+            if (works.contains(Workload.SIGNED) || many) {
                 signed(kind, pharos, many);
             }
         }
         if (baseline != null) {
             unsigned(Server.Kind.PHAROS, baseline, "Earlier build, unsigned");
         }
-        if (works.contains(Work.FLOOD)) {
+        if (works.contains(Workload.FLOOD)) {
             flood(pharos);
         }
         System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");

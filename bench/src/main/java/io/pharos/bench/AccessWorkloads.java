@@ -52,7 +52,7 @@ final class AccessWorkloads implements AutoCloseable {
     /** The accepted sends per second, and the server's CPU time for each. */
     record Rate(double perSecond, double cpuMicros) {}
 
-    /** What one team got accepted per second, and the other team's latency meanwhile. */
+    /** One team's accepted sends per second, and the other team's latency during that time. */
     record Neighbors(double acceptedPerSecond, double otherP99Millis) {}
 
     AccessWorkloads(Broker broker) throws IOException {
@@ -65,7 +65,7 @@ final class AccessWorkloads implements AutoCloseable {
         }
     }
 
-    /** Creates users until there are so many. Each has ten entries, of which two allow the benchmark's topics. */
+    /** Creates users until there are {@code count}. Each has ten entries, of which two allow the benchmark's topics. */
     void addUsersUpTo(int count) throws IOException {
         List<Credential> added = IntStream.range(users.size(), count)
                 .mapToObj(number -> new Credential("user-" + number, secretOf("user-" + number)))

@@ -43,8 +43,8 @@ final class ApacheProxy implements AutoCloseable {
     /**
      * How to start a proxy.
      *
-     * @param root of the checkout
-     * @param brokerPort of the broker that it starts in local mode
+     * @param root the root of the checkout
+     * @param brokerPort the port of the broker that it starts in local mode
      * @param secured whether authentication and authorization are on; only for local mode
      */
     record Plan(Path root, Mode mode, int nameServerPort, int grpcPort, int brokerPort, boolean secured) {}

@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Measures Pharos and the original in turns on this machine.")
 public final class BenchMain implements Callable<Integer> {
-    private static final String NAME_SERVER_WORKS =
+    private static final String NAME_SERVER_WORKLOADS =
             "route-8x32,route-64x1,route-scaling,poll-8x32,echo-64x1,echo-per-broker,heartbeat,register-same-bytes,"
                     + "register-same-topics,register-deflated,register-one-changed,storm,watch,probe,paired,memory,start,idle";
-    private static final String BROKER_WORKS =
+    private static final String BROKER_WORKLOADS =
             "start,idle,send-1x1,send-16x8,batch-16x8,pull-4,deliver-1000,deliver-5000,groups,sync-16x8,crash";
 
     @Spec
@@ -41,8 +41,8 @@ public final class BenchMain implements Callable<Integer> {
             split = ",",
             description = {
                 "what to run (default: all)",
-                "name servers: " + NAME_SERVER_WORKS,
-                "brokers: " + BROKER_WORKS
+                "name servers: " + NAME_SERVER_WORKLOADS,
+                "brokers: " + BROKER_WORKLOADS
             })
     private Set<String> works = Set.of();
 
@@ -81,25 +81,25 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of("");
 
-    /** Exits 0 when everything was measured and every answer was right. */
+    /** Exits 0 if all measurements finished and all responses were correct. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new BenchMain()).execute(arguments));
     }
 
     @Override
     public Integer call() throws IOException {
-        List<String> known = List.of((broker ? BROKER_WORKS : NAME_SERVER_WORKS).split(",", -1));
+        List<String> known = List.of((broker ? BROKER_WORKLOADS : NAME_SERVER_WORKLOADS).split(",", -1));
         Set<String> chosen = works.isEmpty() ? Set.copyOf(known) : works;
-        for (String work : chosen) {
-            if (!known.contains(work)) {
+        for (String workload : chosen) {
+            if (!known.contains(workload)) {
                 throw new CommandLine.ParameterException(
-                        spec.commandLine(), "there is no work " + work + "; there are " + String.join(", ", known));
+                        spec.commandLine(), "there is no work " + workload + "; there are " + String.join(", ", known));
             }
         }
         List<Server.Kind> kinds = servers.stream()
                 .map(name -> Server.Kind.valueOf(name.toUpperCase(Locale.ROOT)))
                 .toList();
-        Contest.Options options = new Contest.Options(
+        NameServerSuite.Options options = new NameServerSuite.Options(
                 kinds,
                 chosen,
                 quick ? 1 : rounds,
@@ -115,38 +115,38 @@ public final class BenchMain implements Callable<Integer> {
         return 0;
     }
 
-    private void brokers(Contest.Options options) throws IOException {
-        BrokerContest contest = new BrokerContest(options, quick ? logMib / 10 : logMib);
-        contest.starts();
-        contest.messages();
-        publishBrokers(contest.results());
-        contest.sync();
-        publishBrokers(contest.results());
-        contest.crash();
-        publishBrokers(contest.results());
+    private void brokers(NameServerSuite.Options options) throws IOException {
+        BrokerSuite suite = new BrokerSuite(options, quick ? logMib / 10 : logMib);
+        suite.starts();
+        suite.messages();
+        publishBrokers(suite.results());
+        suite.sync();
+        publishBrokers(suite.results());
+        suite.crash();
+        publishBrokers(suite.results());
     }
 
-    private void nameServers(Contest.Options options) throws IOException {
-        List<Landscape> landscapes = sizes.stream().map(Landscape::parse).toList();
-        Contest contest = new Contest(options);
-        contest.starts();
-        contest.floor(landscapes);
-        for (Landscape landscape : landscapes) {
-            contest.steady(landscape);
-            publish(contest.results());
+    private void nameServers(NameServerSuite.Options options) throws IOException {
+        List<ClusterLayout> layouts = sizes.stream().map(ClusterLayout::parse).toList();
+        NameServerSuite suite = new NameServerSuite(options);
+        suite.starts();
+        suite.floor(layouts);
+        for (ClusterLayout layout : layouts) {
+            suite.steady(layout);
+            publish(suite.results());
         }
-        contest.routeScaling();
-        Landscape largest = landscapes.get(landscapes.size() - 1);
-        contest.storm(largest);
-        contest.memory(largest);
-        publish(contest.results());
-        contest.watch();
-        publish(contest.results());
-        contest.probe();
-        contest.paired(landscapes.get(0));
-        publish(contest.results());
-        contest.idle();
-        publish(contest.results());
+        suite.routeScaling();
+        ClusterLayout largest = layouts.get(layouts.size() - 1);
+        suite.storm(largest);
+        suite.memory(largest);
+        publish(suite.results());
+        suite.watch();
+        publish(suite.results());
+        suite.probe();
+        suite.paired(layouts.get(0));
+        publish(suite.results());
+        suite.idle();
+        publish(suite.results());
     }
 
     private void publishBrokers(List<Measured> fresh) throws IOException {

@@ -20,15 +20,15 @@ final class Broker implements AutoCloseable {
         this.kind = kind;
         this.launcher = launcher;
         this.plan = plan;
-        server = Server.start(kind, launcher, plan, Server.Question.ANY);
+        server = Server.start(kind, launcher, plan, Server.StartupProbe.ANY);
     }
 
-    /** Starts one with an empty store, that of the original's defaults but for what is said here. */
+    /** Starts a broker with an empty store and Apache RocketMQ's defaults, except for the settings made here. */
     static Broker start(Server.Kind kind, Server.Launcher launcher, boolean syncFlush) throws IOException {
         return start(kind, launcher, syncFlush, Map.of());
     }
 
-    /** The same with further settings. */
+    /** Starts a broker with additional settings. */
     static Broker start(Server.Kind kind, Server.Launcher launcher, boolean syncFlush, Map<String, String> more)
             throws IOException {
         Map<String, String> settings = new HashMap<>(more);
@@ -43,13 +43,13 @@ final class Broker implements AutoCloseable {
         if (kind == Server.Kind.ORIGINAL) {
             settings.put("haListenPort", Integer.toString(portAwayFrom(plan.port())));
         } else {
-            // Its default would be among the ports that the system gives to the generator's connections.
+            // The default port would be in the ephemeral range that the generator's connections use.
             settings.put("metricsPort", "0");
         }
         return new Broker(kind, launcher, plan);
     }
 
-    /** The original listens on the port two below its own, too. */
+    /** Apache RocketMQ also listens on its port minus two. */
     private static int portAwayFrom(int port) throws IOException {
         int other = Server.freePort();
         while (Math.abs(other - port) <= 2) {
@@ -70,41 +70,41 @@ final class Broker implements AutoCloseable {
         return server.port();
     }
 
-    /** Offset behind the last message of a queue. */
+    /** Returns the offset after the last message of a queue. */
     long maxOffset(String topic, int queue) throws IOException {
-        String answer = server.ask(ClientFrames.maxOffset(topic, queue));
-        Matcher offset = OFFSET.matcher(answer);
+        String response = server.call(ClientFrames.maxOffset(topic, queue));
+        Matcher offset = OFFSET.matcher(response);
         if (!offset.find()) {
-            throw new IOException("no offset of queue " + queue + " in " + answer);
+            throw new IOException("no offset of queue " + queue + " in " + response);
         }
         return Long.parseLong(offset.group(1));
     }
 
-    /** Kills the process and starts it again on the same files, until a question is answered as expected. */
-    void crash(Server.Question question) throws IOException {
+    /** Kills the process, restarts it on the same files, and waits until the probe succeeds. */
+    void crash(Server.StartupProbe probe) throws IOException {
         server.kill();
-        server = Server.start(kind, launcher, plan, question);
+        server = Server.start(kind, launcher, plan, probe);
     }
 
     /**
-     * What one run cost the broker.
+     * The broker's resource usage in one run.
      *
-     * @param dirtied bytes that it gave the system to write
-     * @param written bytes that the disk wrote, whoever caused it
+     * @param dirtied the bytes that it wrote to the page cache
+     * @param written the bytes that the disk wrote, for any process
      */
     record Cost(Generator.Run run, ProcessCost.Spent spent, long dirtied, long written) {}
 
-    /** Something that drives the broker. */
-    interface Drive {
+    /** A load that drives the broker. */
+    interface Driver {
         Generator.Run run() throws IOException;
     }
 
-    Cost measure(Drive drive) throws IOException {
+    Cost measure(Driver driver) throws IOException {
         long pid = server.pid();
         ProcessCost before = ProcessCost.of(pid);
         long dirtied = ProcessCost.dirtiedBytes(pid);
         long written = ProcessCost.diskBytes(plan.home());
-        Generator.Run run = drive.run();
+        Generator.Run run = driver.run();
         return new Cost(
                 run,
                 ProcessCost.of(pid).since(before),

@@ -130,7 +130,7 @@ final class BrokerGroup implements AutoCloseable {
         while (!response.contains("\"code\":0,")) {
             requireInTime(start, "the master accepts no message: " + response);
             Server.pause(Duration.ofMillis(100));
-            response = master.server().ask(ClientFrames.send(TOPIC, 0));
+            response = master.server().call(ClientFrames.send(TOPIC, 0));
         }
     }
 

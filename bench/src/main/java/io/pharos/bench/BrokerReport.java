@@ -3,7 +3,7 @@ package io.pharos.bench;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** Writes what brokers were measured at as Markdown: first what is wanted, then every metric of every work. */
+/** Writes the broker results as Markdown: first the targets, then every metric of every workload. */
 final class BrokerReport {
     private static final String SIZE = "-";
 
@@ -31,7 +31,7 @@ final class BrokerReport {
             new Limit("groups-leave", Measured.MISSING, 0),
             new Limit("idle", Measured.CORE_SHARE, 1));
 
-    private static final List<String> WORKS = List.of(
+    private static final List<String> WORKLOADS = List.of(
             "send-1x1",
             "send-16x8",
             "batch-16x8",
@@ -49,27 +49,27 @@ final class BrokerReport {
     private final Results results;
 
     /**
-     * What Pharos must do better than the original.
+     * A target for Pharos relative to Apache RocketMQ.
      *
-     * @param bound of the share that Pharos has of the original's value
-     * @param more whether it must have at least that, not at most
+     * @param bound the bound for Pharos's value divided by Apache RocketMQ's
+     * @param isMinimum whether the bound is a minimum instead of a maximum
      */
-    private record Ratio(String work, String metric, double bound, boolean more) {
-        Ratio(String work, String metric, double most) {
-            this(work, metric, most, false);
+    private record Ratio(String workload, String metric, double bound, boolean isMinimum) {
+        Ratio(String workload, String metric, double max) {
+            this(workload, metric, max, false);
         }
 
-        static Ratio atLeast(String work, String metric, double least) {
-            return new Ratio(work, metric, least, true);
+        static Ratio atLeast(String workload, String metric, double min) {
+            return new Ratio(workload, metric, min, true);
         }
 
         boolean isReached(double share) {
-            return more ? share >= bound : share <= bound;
+            return isMinimum ? share >= bound : share <= bound;
         }
     }
 
-    /** What a metric of Pharos must not exceed, whatever the original does. */
-    private record Limit(String work, String metric, double most) {}
+    /** An absolute upper limit for a metric of Pharos. */
+    private record Limit(String workload, String metric, double max) {}
 
     BrokerReport(Results results) {
         this.results = results;
@@ -84,56 +84,56 @@ final class BrokerReport {
         text.append("|---|---|---:|---:|---:|---:|---|\n");
         RATIOS.forEach(ratio -> ratio(text, ratio));
         LIMITS.forEach(limit -> limit(text, limit));
-        for (String work : WORKS) {
-            if (!results.sizes(work).isEmpty()) {
-                Tables.details(text, results, work);
+        for (String workload : WORKLOADS) {
+            if (!results.sizes(workload).isEmpty()) {
+                Tables.details(text, results, workload);
             }
         }
         return text.toString();
     }
 
     private void ratio(StringBuilder text, Ratio ratio) {
-        OptionalDouble original = median(ratio.work, Server.Kind.ORIGINAL, ratio.metric);
-        OptionalDouble pharos = median(ratio.work, Server.Kind.PHAROS, ratio.metric);
-        if (original.isEmpty() || pharos.isEmpty()) {
+        OptionalDouble apache = median(ratio.workload, Server.Kind.ORIGINAL, ratio.metric);
+        OptionalDouble pharos = median(ratio.workload, Server.Kind.PHAROS, ratio.metric);
+        if (apache.isEmpty() || pharos.isEmpty()) {
             return;
         }
-        double share = pharos.getAsDouble() / original.getAsDouble();
-        String wanted = (ratio.more ? "at least " : "at most ") + Tables.number(ratio.bound) + " x";
-        row(text, ratio.work, ratio.metric, Tables.number(share), wanted, ratio.isReached(share));
+        double share = pharos.getAsDouble() / apache.getAsDouble();
+        String wanted = (ratio.isMinimum ? "at least " : "at most ") + Tables.number(ratio.bound) + " x";
+        row(text, ratio.workload, ratio.metric, Tables.number(share), wanted, ratio.isReached(share));
     }
 
     private void limit(StringBuilder text, Limit limit) {
-        OptionalDouble pharos = median(limit.work, Server.Kind.PHAROS, limit.metric);
+        OptionalDouble pharos = median(limit.workload, Server.Kind.PHAROS, limit.metric);
         if (pharos.isPresent()) {
-            String wanted = "at most " + Tables.number(limit.most);
-            row(text, limit.work, limit.metric, "", wanted, pharos.getAsDouble() <= limit.most);
+            String wanted = "at most " + Tables.number(limit.max);
+            row(text, limit.workload, limit.metric, "", wanted, pharos.getAsDouble() <= limit.max);
         }
     }
 
-    private void row(StringBuilder text, String work, String metric, String share, String wanted, boolean reached) {
+    private void row(StringBuilder text, String workload, String metric, String share, String wanted, boolean reached) {
         text.append("| %s | %s | %s | %s | %s | %s | %s |%n"
                 .formatted(
-                        work,
+                        workload,
                         metric,
-                        cell(work, Server.Kind.ORIGINAL, metric),
-                        cell(work, Server.Kind.PHAROS, metric),
+                        cell(workload, Server.Kind.ORIGINAL, metric),
+                        cell(workload, Server.Kind.PHAROS, metric),
                         share,
                         wanted,
                         reached ? "yes" : "**no**"));
     }
 
-    private String cell(String work, Server.Kind server, String metric) {
-        OptionalDouble median = median(work, server, metric);
+    private String cell(String workload, Server.Kind server, String metric) {
+        OptionalDouble median = median(workload, server, metric);
         if (median.isEmpty()) {
             return "";
         }
         double value = median.getAsDouble();
-        String spread = value == 0 ? "" : " (" + Tables.number(results.spread(work, SIZE, server, metric)) + ")";
+        String spread = value == 0 ? "" : " (" + Tables.number(results.spread(workload, SIZE, server, metric)) + ")";
         return Tables.number(value) + spread;
     }
 
-    private OptionalDouble median(String work, Server.Kind server, String metric) {
-        return results.median(work, SIZE, server, metric);
+    private OptionalDouble median(String workload, Server.Kind server, String metric) {
+        return results.median(workload, SIZE, server, metric);
     }
 }

@@ -37,7 +37,7 @@ public final class ClientBenchmark implements Callable<Integer> {
     private static final int SMALL_PER_LARGE = 3;
     private static final List<String> COLUMNS = List.of("Pharos", "Kafka", NO_LINGER, "Pulsar", FLOOR);
 
-    enum Work {
+    enum Workload {
         THROUGHPUT,
         SMALL,
         KEYS,
@@ -50,7 +50,7 @@ public final class ClientBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private List<Work> works = List.of(Work.values());
+    private List<Workload> works = List.of(Workload.values());
 
     @Option(names = "--rounds", description = "measured rounds")
     private int rounds = 5;
@@ -91,13 +91,13 @@ public final class ClientBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         // Each workload has new servers, so that the disk holds the messages of only one.
-        for (Work work : works) {
-            int copies = work == Work.COPIES ? 3 : 1;
+        for (Workload workload : works) {
+            int copies = workload == Workload.COPIES ? 3 : 1;
             Path launcher = root.resolve("pharos");
             try (PharosSystem pharos =
                             copies > 1 ? PharosSystem.withCopies(launcher, copies) : new PharosSystem(launcher);
                     KafkaSystem kafka = new KafkaSystem(classPath("kafka"), copies)) {
-                run(work, pharos, kafka);
+                run(workload, pharos, kafka);
             }
         }
         printTable();
@@ -109,9 +109,9 @@ public final class ClientBenchmark implements Callable<Integer> {
                 .trim();
     }
 
-    private void run(Work work, PharosSystem pharos, KafkaSystem kafka) throws IOException {
+    private void run(Workload workload, PharosSystem pharos, KafkaSystem kafka) throws IOException {
         List<MessagingSystem> both = List.of(pharos, kafka);
-        switch (work) {
+        switch (workload) {
             case THROUGHPUT -> throughput(both);
             case SMALL -> produce(both, ProduceLoad.SMALL, messages * SMALL_PER_LARGE);
             case KEYS -> produce(both, ProduceLoad.KEYED, messages * SMALL_PER_LARGE);

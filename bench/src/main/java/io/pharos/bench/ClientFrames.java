@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What stock clients send to a broker. Order, names and values are those of rocketmq-client 5.5.0 as captured; what differs
- * from one request to the next has a fixed width, so that it can be patched in place.
+ * The requests that Apache RocketMQ clients send to a broker. Field order, names and values are as captured from
+ * rocketmq-client 5.5.0. Values that vary between requests have a fixed width, so that they can be patched in place.
  */
 final class ClientFrames {
     /** Bytes of every message's body. */
     static final int BODY_BYTES = 1024;
 
-    /** Where the digits of a message's number begin behind {@code UNIQ_KEY} and the character that follows it. */
+    /** The position of a message's number, counted after {@code UNIQ_KEY} and its separator. */
     static final int NUMBER_IN_KEY = 23;
 
     static final String KEY = "UNIQ_KEY";
 
-    /** Text of the control characters in a JSON header. */
+    /** The length of an escaped control character in a JSON header. */
     static final int ESCAPED = "\\u0001".length();
 
     /** Digits of offsets and of numbers in keys. */
@@ -67,13 +67,13 @@ final class ClientFrames {
         return body;
     }
 
-    /** Asks for messages of a queue from an offset, to be put in, and says that it wants all, as {@code pull} does. */
+    /** A pull with an inline subscription to all tags, as {@code pull} sends it. The offset is patched in later. */
     static Frame pull(String topic, int queue) {
         return pull("bench-pullers", topic, queue, "4','suspendTimeoutMillis':'0','subscription':'*");
     }
 
-    /** The same for a member of a group: held until there are any, and with an offset to commit. */
-    static Frame heldPull(String group, String topic, int queue) {
+    /** A long poll of a group member, which also commits an offset. */
+    static Frame longPoll(String group, String topic, int queue) {
         return pull(group, topic, queue, "3','suspendTimeoutMillis':'15000");
     }
 
@@ -84,14 +84,14 @@ final class ClientFrames {
         return Frame.of(11, fields.replace('\'', '"'), new byte[0]);
     }
 
-    /** Has a pull ask from an offset, and commit it where it commits. */
+    /** Sets the queue offset and the commit offset of a pull. */
     static void putOffset(Frame pull, long offset) {
         for (String name : List.of("queueOffset", "commitOffset")) {
             Frame.putDigits(pull.bytes(), pull.indexOf(name, 0) + name.length() + 3, DIGITS, offset);
         }
     }
 
-    /** A consumer of one group, which reads one topic, says that it is there. */
+    /** The heartbeat of a consumer with one group and one topic. */
     static Frame heartbeat(String clientId, String group, String topic) {
         String body = "{'clientID':'" + clientId
                 + "','consumerDataSet':[{'consumeFromWhere':'CONSUME_FROM_LAST_OFFSET','consumeType':'CONSUME_PASSIVELY',"
@@ -106,7 +106,7 @@ final class ClientFrames {
                 + "'topic':'" + topic + "'}";
     }
 
-    /** Asks for the offset behind a queue's last message. */
+    /** Requests the offset after a queue's last message. */
     static Frame maxOffset(String topic, int queue) {
         return Frame.of(
                 30,
@@ -114,7 +114,7 @@ final class ClientFrames {
                 new byte[0]);
     }
 
-    /** Asks for the client ids of a group. */
+    /** Requests the client ids of a group. */
     static Frame members(String group) {
         return Frame.of(38, "\"consumerGroup\":\"" + group + "\"", new byte[0]);
     }

@@ -79,28 +79,31 @@ public final class ConsoleBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path work = Files.createTempDirectory("bench-console-");
+        Path directory = Files.createTempDirectory("bench-console-");
         try {
             String nameServer = "127.0.0.1:" + port;
-            startServer(work, "nameserver", "nameserver --listen " + nameServer);
+            startServer(directory, "nameserver", "nameserver --listen " + nameServer);
             List<Process> brokers = new ArrayList<>();
             for (int i = 1; i <= 2; i++) {
                 brokers.add(startServer(
-                        work,
+                        directory,
                         "broker-" + i,
                         "broker -n " + nameServer + " --listen 127.0.0.1:" + (port + 10 * i)
                                 + " --set brokerIP1=127.0.0.1 --set brokerName=broker-" + i));
             }
             populate(nameServer);
-            start(work.resolve("console.log"), "Ctrl-C stops.", List.of("console", "--listen", "0", "-n", nameServer));
-            Matcher url = Pattern.compile("http://\\S+").matcher(Files.readString(work.resolve("console.log")));
+            start(
+                    directory.resolve("console.log"),
+                    "Ctrl-C stops.",
+                    List.of("console", "--listen", "0", "-n", nameServer));
+            Matcher url = Pattern.compile("http://\\S+").matcher(Files.readString(directory.resolve("console.log")));
             measure(url.results().findFirst().orElseThrow().group(), brokers);
             return 0;
         } finally {
             for (Process process : processes) {
                 process.destroyForcibly().waitFor();
             }
-            try (Stream<Path> files = Files.walk(work)) {
+            try (Stream<Path> files = Files.walk(directory)) {
                 files.sorted(Comparator.reverseOrder())
                         .forEach(file -> file.toFile().delete());
             }
@@ -198,11 +201,11 @@ public final class ConsoleBenchmark implements Callable<Integer> {
         }
     }
 
-    private Process startServer(Path work, String name, String line) throws IOException, InterruptedException {
+    private Process startServer(Path directory, String name, String line) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
-        arguments.addAll(
-                List.of("--set", "metricsPort=-1", "--data", work.resolve(name).toString()));
-        return start(work.resolve(name + ".log"), "boot success", arguments);
+        arguments.addAll(List.of(
+                "--set", "metricsPort=-1", "--data", directory.resolve(name).toString()));
+        return start(directory.resolve(name + ".log"), "boot success", arguments);
     }
 
     private Process start(Path log, String ready, List<String> arguments) throws IOException, InterruptedException {

@@ -15,7 +15,7 @@ final class CostMeter {
         startNanos = System.nanoTime();
     }
 
-    Map<String, Double> stop(String work, int messages) {
+    Map<String, Double> stop(String workload, int messages) {
         double rate = messages * 1e9 / (System.nanoTime() - startNanos);
         double clientMicros = ProcessCost.of(clientPid).since(client).workNanos() / 1e3 / messages;
         double serverMicros = servers.entrySet().stream()
@@ -26,13 +26,13 @@ final class CostMeter {
                 / 1e3
                 / messages;
         return Map.of(
-                work + ": messages/s",
+                workload + ": messages/s",
                 rate,
-                work + ": CPU of client, us",
+                workload + ": CPU of client, us",
                 clientMicros,
-                work + ": CPU of server, us",
+                workload + ": CPU of server, us",
                 serverMicros,
-                work + ": CPU of both, us",
+                workload + ": CPU of both, us",
                 clientMicros + serverMicros);
     }
 }

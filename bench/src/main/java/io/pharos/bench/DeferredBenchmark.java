@@ -25,7 +25,7 @@ public final class DeferredBenchmark implements Callable<Integer> {
     /** Lets the broker write its checkpoint and snapshots, so that a restart measures the timers and not the log. */
     private static final Duration SETTLE = Duration.ofSeconds(25);
 
-    enum Work {
+    enum Workload {
         TRANSACTIONS,
         FILTER,
         TIMERS,
@@ -33,7 +33,7 @@ public final class DeferredBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private Set<Work> works = Set.of(Work.values());
+    private Set<Workload> works = Set.of(Workload.values());
 
     @Option(names = "--servers", split = ",", description = "original,pharos in the order of their turns")
     private List<Server.Kind> servers = List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS);
@@ -64,16 +64,16 @@ public final class DeferredBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        for (Server.Kind kind : works.equals(Set.of(Work.RESTART)) ? List.<Server.Kind>of() : servers) {
+        for (Server.Kind kind : works.equals(Set.of(Workload.RESTART)) ? List.<Server.Kind>of() : servers) {
             try (Broker broker = start(kind, List.of("-Xms256m", "-Xmx2g"))) {
                 DeferredWorkloads workloads = new DeferredWorkloads(broker, warmUp, seconds);
-                record(kind, works.contains(Work.FILTER) ? workloads.filter() : Map.of());
-                record(kind, works.contains(Work.TIMERS) ? workloads.timers(pending) : Map.of());
+                record(kind, works.contains(Workload.FILTER) ? workloads.filter() : Map.of());
+                record(kind, works.contains(Workload.TIMERS) ? workloads.timers(pending) : Map.of());
                 // Last, because Apache RocketMQ's transaction check would run during the other workloads.
-                record(kind, works.contains(Work.TRANSACTIONS) ? workloads.transactions() : Map.of());
+                record(kind, works.contains(Workload.TRANSACTIONS) ? workloads.transactions() : Map.of());
             }
         }
-        if (works.contains(Work.RESTART)) {
+        if (works.contains(Workload.RESTART)) {
             restarts();
         }
         System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");

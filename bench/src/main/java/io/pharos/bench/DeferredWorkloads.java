@@ -271,7 +271,8 @@ final class DeferredWorkloads {
     double restartMillis(int pending) throws IOException {
         double[] millis = new double[3];
         for (int i = 0; i < millis.length; i++) {
-            broker.crash(new Server.Question(Frame.of(28, "", new byte[0]), "\"timerCongestNum\":\"" + pending + "\""));
+            broker.crash(
+                    new Server.StartupProbe(Frame.of(28, "", new byte[0]), "\"timerCongestNum\":\"" + pending + "\""));
             millis[i] = broker.server().startNanos() / 1e6;
         }
         Arrays.sort(millis);

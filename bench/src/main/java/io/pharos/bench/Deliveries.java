@@ -11,8 +11,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Producers that send at a fixed rate, and consumers whose pulls are held until there is a message. One thread drives all;
- * each body says when it was sent, so latency runs from the producer's socket to the consumer's having read it.
+ * Producers that send at a fixed rate, and consumers that long poll. One thread drives all of them. Each body holds its
+ * send time, so latency runs from the producer's socket write to the consumer's read.
  */
 final class Deliveries implements AutoCloseable {
     private static final int PRODUCERS = 4;
@@ -21,7 +21,7 @@ final class Deliveries implements AutoCloseable {
     private static final int NOTICE = 40;
     private static final int NOTHING_YET = 19;
     private static final String GROUP = "bench-held";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Selector selector = Selector.open();
     private final List<Link> producers = new ArrayList<>();
@@ -32,14 +32,14 @@ final class Deliveries implements AutoCloseable {
     private final Histogram latency = new Histogram(Duration.ofMinutes(2).toNanos(), 3);
     private int opaque = Frame.FIRST_OPAQUE;
     private long delivered;
-    private long answered;
+    private long acknowledged;
     private int heartbeats;
 
-    /** Connects all and begins to pull behind the last messages. */
+    /** Connects all clients and starts to pull after the last messages. */
     Deliveries(Broker broker, String topic) throws IOException {
         sends = new Sends(topic, QUEUES, 1);
         for (int queue = 0; queue < QUEUES; queue++) {
-            pulls[queue] = ClientFrames.heldPull(GROUP, topic, queue);
+            pulls[queue] = ClientFrames.longPoll(GROUP, topic, queue);
             offsets[queue] = broker.maxOffset(topic, queue);
         }
         for (int i = 0; i < PRODUCERS; i++) {
@@ -61,7 +61,7 @@ final class Deliveries implements AutoCloseable {
     }
 
     private void pull(int queue) throws IOException {
-        // The opaque says whose answer it is.
+        // The opaque identifies the queue of the response.
         opaque += QUEUES;
         ClientFrames.putOffset(pulls[queue], offsets[queue]);
         Link link = consumers.get(queue % CONSUMERS);
@@ -69,18 +69,18 @@ final class Deliveries implements AutoCloseable {
         link.flush();
     }
 
-    /** Sends for a time; gives back when every message was delivered, once and in the order of its queue. */
+    /** Sends for the given time. Returns when every message has been delivered exactly once and in queue order. */
     Generator.Run run(int perSecond, Duration time) throws IOException {
         latency.reset();
         delivered = 0;
-        answered = 0;
+        acknowledged = 0;
         long refused = sends.refused();
         long cpu = ownCpu();
         long start = System.nanoTime();
         long total = perSecond * time.toSeconds();
         long interval = 1_000_000_000L / perSecond;
         long sent = 0;
-        while (answered < total || delivered < total - sends.refused() + refused) {
+        while (acknowledged < total || delivered < total - sends.refused() + refused) {
             while (sent < total && start + sent * interval <= System.nanoTime()) {
                 send(producers.get((int) (sent % PRODUCERS)), (int) sent);
                 sent++;
@@ -103,20 +103,20 @@ final class Deliveries implements AutoCloseable {
         for (SelectionKey key : selector.selectedKeys()) {
             Link link = (Link) key.attachment();
             if (key.isReadable()) {
-                link.receive(this::answered);
+                link.receive(this::onFrame);
             }
             link.flush();
         }
         selector.selectedKeys().clear();
-        if (System.nanoTime() - due > PATIENCE.toNanos()) {
-            throw new IOException(answered + " messages were answered and " + delivered + " delivered in time");
+        if (System.nanoTime() - due > TIMEOUT.toNanos()) {
+            throw new IOException(acknowledged + " messages were answered and " + delivered + " delivered in time");
         }
     }
 
-    private void answered(Link link, int code, int number, byte[] bytes, int bodyAt, int length) throws IOException {
+    private void onFrame(Link link, int code, int number, byte[] bytes, int bodyAt, int length) throws IOException {
         if (link.index() < PRODUCERS) {
             sends.check(link, code, number, bytes, bodyAt, length);
-            answered++;
+            acknowledged++;
         } else if (code == 0 && length > 0) {
             int queue = number % QUEUES;
             long now = System.nanoTime();

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 public final class DeveloperBenchmark implements Callable<Integer> {
     private static final int STARTS = 5;
 
-    enum Work {
+    enum Workload {
         PRODUCE,
         RESTART,
         TRACE,
@@ -33,7 +33,7 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private Set<Work> works = Set.of(Work.values());
+    private Set<Workload> works = Set.of(Workload.values());
 
     @Option(names = "--batches", split = ",", description = "messages in a request of the produce workload")
     private List<Integer> batches = List.of(1, DeveloperWorkloads.BATCH);
@@ -69,7 +69,7 @@ public final class DeveloperBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         System.out.println("| Figure | Value |\n|---|---:|");
-        if (works.contains(Work.PRODUCE)) {
+        if (works.contains(Workload.PRODUCE)) {
             for (int batch : batches) {
                 DeveloperWorkloads.Rate without = produce(batch, false);
                 DeveloperWorkloads.Rate with = produce(batch, true);
@@ -85,13 +85,13 @@ public final class DeveloperBenchmark implements Callable<Integer> {
                         with.cpuMicrosPerMessage());
             }
         }
-        if (works.contains(Work.RESTART)) {
+        if (works.contains(Workload.RESTART)) {
             compare("restart with " + ids + " ids", "ms", restart(false), restart(true));
         }
-        if (works.contains(Work.TRACE)) {
+        if (works.contains(Workload.TRACE)) {
             trace();
         }
-        if (works.contains(Work.JUNIT)) {
+        if (works.contains(Workload.JUNIT)) {
             firstMessage();
         }
         return 0;

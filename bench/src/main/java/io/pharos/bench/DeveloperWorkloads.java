@@ -153,7 +153,7 @@ final class DeveloperWorkloads {
     double restartMillis() throws IOException {
         double[] millis = new double[3];
         for (int i = 0; i < millis.length; i++) {
-            broker.crash(new Server.Question(Frame.of(28, "", new byte[0]), "\"pharosDedupReady\":\"true\""));
+            broker.crash(new Server.StartupProbe(Frame.of(28, "", new byte[0]), "\"pharosDedupReady\":\"true\""));
             millis[i] = broker.server().startNanos() / 1e6;
         }
         Arrays.sort(millis);

@@ -10,8 +10,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
 /**
- * Sends back whatever comes, with one thread and one read and one write per request: what the machine's network stack and a
- * selector cost by themselves, the floor under every server that answers over a socket.
+ * An echo server with one thread, and one read and one write per request. It measures the cost of the network stack and
+ * a selector alone, which is the lower bound for any socket server.
  */
 public final class EchoServer {
     private EchoServer() {}

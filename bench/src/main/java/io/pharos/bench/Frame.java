@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A prepared request frame with a JSON header, as stock peers send it. The opaque is nine digits wide wherever it stands,
- * so that it can be patched in place.
+ * A prepared request frame with a JSON header, as Apache RocketMQ sends it. The opaque always has nine digits, so that
+ * it can be patched in place.
  */
 final class Frame {
     /** The smallest opaque; every opaque up to 999,999,999 has the same width. */
@@ -22,12 +22,12 @@ final class Frame {
         this.opaqueAt = opaqueAt;
     }
 
-    /** The whole frame; changed by nobody but who made it, between two uses. */
+    /** The whole frame. Only its creator may modify it, and only between uses. */
     byte[] bytes() {
         return bytes;
     }
 
-    /** Where a text begins, which must be there. */
+    /** Returns the position of a text, which must be present. */
     int indexOf(String text, int from) {
         byte[] wanted = text.getBytes(StandardCharsets.ISO_8859_1);
         for (int at = from; at + wanted.length <= bytes.length; at++) {
@@ -52,7 +52,7 @@ final class Frame {
         return of(code, extFields, 0, body);
     }
 
-    /** As {@link #of(int, String, byte[])}, but a request to which no answer comes. */
+    /** Like {@link #of(int, String, byte[])}, but builds a one-way request. */
     static Frame oneWay(int code, String extFields, byte[] body) {
         return of(code, extFields, 2, body);
     }

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** Drives one server over a set of connections with one thread; every answer is checked. Owned by one thread. */
+/** Drives one server over a set of connections with one thread, and checks every response. Owned by one thread. */
 final class Generator implements AutoCloseable {
     private static final int OUTSTANDING_MASK = (1 << 16) - 1;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Selector selector = Selector.open();
     private final List<Link> links = new ArrayList<>();
@@ -21,21 +21,21 @@ final class Generator implements AutoCloseable {
     private int opaque = Frame.FIRST_OPAQUE;
     private int inFlight;
 
-    /** What is asked and how its answers are judged. */
+    /** Supplies requests and checks their responses. */
     interface Traffic {
         Frame next(Link link, int opaque);
 
-        /** Throws when the answer is not what it must be. */
+        /** Throws if the response is wrong. */
         void check(Link link, int code, int opaque, byte[] bytes, int bodyAt, int bodyLength) throws IOException;
     }
 
     /**
      * One run.
      *
-     * @param requests answered
-     * @param elapsedNanos from the first request to the last answer
-     * @param cpuNanos what the generator's thread used
-     * @param latency in nanoseconds, of its own
+     * @param requests the number of completed requests
+     * @param elapsedNanos the time from the first request to the last response
+     * @param cpuNanos the CPU time of the generator's thread
+     * @param latency a copy of this run's latencies, in nanoseconds
      */
     record Run(long requests, long elapsedNanos, long cpuNanos, Histogram latency) {}
 
@@ -45,12 +45,12 @@ final class Generator implements AutoCloseable {
         }
     }
 
-    /** Keeps {@code depth} requests in flight on every connection for the given time, then waits for the last answers. */
+    /** Keeps {@code depth} requests in flight on each connection for the given time, then awaits the last responses. */
     Run keepInFlight(int depth, Duration time, Traffic traffic) throws IOException {
         return keepInFlight(depth, time, Long.MAX_VALUE, traffic);
     }
 
-    /** The same until a number of requests was answered, or a few more. */
+    /** Keeps requests in flight until at least {@code limit} have completed. */
     Run keepInFlight(int depth, long limit, Traffic traffic) throws IOException {
         return keepInFlight(depth, Duration.ofMinutes(5), limit, traffic);
     }
@@ -67,7 +67,7 @@ final class Generator implements AutoCloseable {
         });
     }
 
-    /** Keeps one request in flight in all, on each connection in turn, for the given time or number. */
+    /** Keeps a single request in flight, on each connection in turn, for the given time or number of requests. */
     Run inTurns(Duration time, long limit, Traffic traffic) throws IOException {
         return run(time, traffic, limit, () -> {
             Link first = links.get(0);
@@ -88,10 +88,10 @@ final class Generator implements AutoCloseable {
         boolean rotate = begin.begin();
         long deadline = start + time.toNanos();
         long count = 0;
-        Link.Answers sink = (link, code, answered, bytes, bodyAt, length) -> {
-            traffic.check(link, code, answered, bytes, bodyAt, length);
+        Link.ResponseHandler sink = (link, code, responseOpaque, bytes, bodyAt, length) -> {
+            traffic.check(link, code, responseOpaque, bytes, bodyAt, length);
             long now = System.nanoTime();
-            latency.recordValue(now - sentNanos[answered & OUTSTANDING_MASK]);
+            latency.recordValue(now - sentNanos[responseOpaque & OUTSTANDING_MASK]);
             inFlight--;
             if (now < deadline && latency.getTotalCount() < limit) {
                 Link next = rotate ? links.get((link.index() + 1) % links.size()) : link;
@@ -105,7 +105,7 @@ final class Generator implements AutoCloseable {
             turn(sink, 1000);
             long before = count;
             count = latency.getTotalCount();
-            if (before == count && System.nanoTime() - deadline > PATIENCE.toNanos()) {
+            if (before == count && System.nanoTime() - deadline > TIMEOUT.toNanos()) {
                 throw new IOException(inFlight + " requests were not answered");
             }
         }
@@ -114,14 +114,14 @@ final class Generator implements AutoCloseable {
 
     private void send(Link link, Traffic traffic, long now) {
         opaque = opaque == 999_999_999 ? Frame.FIRST_OPAQUE : opaque + 1;
-        // The frame is made first: what the generator needs to make it is not the server's latency.
+        // Build the frame first, so that the time for that does not count as server latency.
         Frame frame = traffic.next(link, opaque);
         sentNanos[opaque & OUTSTANDING_MASK] = frame.bytes().length > 10_000 ? System.nanoTime() : now;
         link.send(frame, opaque);
         inFlight++;
     }
 
-    private void turn(Link.Answers sink, long timeoutMillis) throws IOException {
+    private void turn(Link.ResponseHandler sink, long timeoutMillis) throws IOException {
         selector.select(timeoutMillis);
         for (SelectionKey key : selector.selectedKeys()) {
             Link link = (Link) key.attachment();
@@ -144,9 +144,9 @@ final class Generator implements AutoCloseable {
         long total = perSecond * time.toSeconds();
         long interval = 1_000_000_000L / perSecond;
         long sent = 0;
-        Link.Answers sink = (link, code, answered, bytes, bodyAt, length) -> {
-            traffic.check(link, code, answered, bytes, bodyAt, length);
-            latency.recordValue(System.nanoTime() - sentNanos[answered & OUTSTANDING_MASK]);
+        Link.ResponseHandler sink = (link, code, responseOpaque, bytes, bodyAt, length) -> {
+            traffic.check(link, code, responseOpaque, bytes, bodyAt, length);
+            latency.recordValue(System.nanoTime() - sentNanos[responseOpaque & OUTSTANDING_MASK]);
             inFlight--;
         };
         while (sent < total || inFlight > 0) {
@@ -158,20 +158,20 @@ final class Generator implements AutoCloseable {
                 sent++;
             }
             turn(sink, 1);
-            if (now - start > time.plus(PATIENCE).toNanos()) {
+            if (now - start > time.plus(TIMEOUT).toNanos()) {
                 throw new IOException(inFlight + " requests were not answered");
             }
         }
         return new Run(total, System.nanoTime() - start, ownCpu() - cpu, latency.copy());
     }
 
-    /** Says nothing for a time but answers to questions for signs of life. Gives how many there were. */
+    /** Only responds to liveness probes for the given time, and returns their number. */
     long listen(Duration time) throws IOException {
         long before = probes();
         long end = System.nanoTime() + time.toNanos();
         while (System.nanoTime() < end) {
             turn(
-                    (link, code, answered, bytes, bodyAt, length) -> {
+                    (link, code, responseOpaque, bytes, bodyAt, length) -> {
                         throw new IOException("code " + code + " came unasked");
                     },
                     100);
@@ -180,7 +180,7 @@ final class Generator implements AutoCloseable {
     }
 
     private long probes() {
-        return links.stream().mapToLong(Link::questions).sum();
+        return links.stream().mapToLong(Link::serverRequests).sum();
     }
 
     private static long ownCpu() {

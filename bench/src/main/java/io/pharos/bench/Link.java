@@ -20,13 +20,13 @@ final class Link implements AutoCloseable {
     private final int index;
     private final SocketChannel channel;
     private final SelectionKey key;
-    private long questions;
+    private long serverRequests;
     private ByteBuffer in;
     private ByteBuffer out;
 
-    /** Receives each answer and each notice; the bytes are valid only during the call. */
-    interface Answers {
-        void answer(Link link, int code, int opaque, byte[] bytes, int bodyAt, int bodyLength) throws IOException;
+    /** Receives each response and notification. The bytes are valid only during the call. */
+    interface ResponseHandler {
+        void onResponse(Link link, int code, int opaque, byte[] bytes, int bodyAt, int bodyLength) throws IOException;
     }
 
     private Link(int index, SocketChannel channel, Selector selector, int bufferBytes) throws IOException {
@@ -40,7 +40,7 @@ final class Link implements AutoCloseable {
         key.attach(this);
     }
 
-    /** Connects and waits for it. */
+    /** Connects and blocks until the connection is established. */
     static Link connect(int index, int port, Selector selector) throws IOException {
         return new Link(
                 index,
@@ -49,7 +49,7 @@ final class Link implements AutoCloseable {
                 64 * 1024);
     }
 
-    /** Begins to connect from the given loopback address; {@link #finishConnect} ends it. */
+    /** Starts to connect from the given loopback address; {@link #finishConnect} completes it. */
     static Link begin(int index, String from, int port, Selector selector) throws IOException {
         SocketChannel channel = SocketChannel.open();
         channel.bind(new InetSocketAddress(from, 0));
@@ -70,13 +70,13 @@ final class Link implements AutoCloseable {
         return index;
     }
 
-    /** Appends a request to what is to be written. */
+    /** Appends a request to the output buffer. */
     void send(Frame frame, int opaque) {
         int at = put(frame.bytes());
         Frame.putDigits(out.array(), at + frame.opaqueAt(), 9, opaque);
     }
 
-    /** Gives where the bytes begin. */
+    /** Returns the position of the appended bytes. */
     private int put(byte[] bytes) {
         if (out.remaining() < bytes.length) {
             out.flip();
@@ -88,7 +88,7 @@ final class Link implements AutoCloseable {
         return at;
     }
 
-    /** Writes what the socket takes; asks to be called again when something is left. */
+    /** Writes as much as the socket accepts, and registers for OP_WRITE if bytes remain. */
     void flush() throws IOException {
         if (out.position() == 0) {
             return;
@@ -103,8 +103,8 @@ final class Link implements AutoCloseable {
         }
     }
 
-    /** Reads what has come and hands on every whole answer and notice; questions of the server are answered. */
-    void receive(Answers answers) throws IOException {
+    /** Reads the available data, passes on each complete response and notification, and responds to server requests. */
+    void receive(ResponseHandler handler) throws IOException {
         int read = channel.read(in);
         if (read < 0) {
             throw new EOFException("the server closed connection " + index);
@@ -124,20 +124,20 @@ final class Link implements AutoCloseable {
             int bodyAt = at + 8 + headerLength;
             int code = number(bytes, at + 8, bodyAt, CODE);
             int opaque = number(bytes, at + 8, bodyAt, OPAQUE);
-            // No request has the code 0; nearly every answer has.
+            // No request has the code 0, but nearly every response does.
             if (code != 0 && number(bytes, at + 8, bodyAt, FLAG) == 0) {
-                answerQuestion(code, opaque);
+                respondUnsupported(code, opaque);
             } else {
-                answers.answer(this, code, opaque, bytes, bodyAt, total - 4 - headerLength);
+                handler.onResponse(this, code, opaque, bytes, bodyAt, total - 4 - headerLength);
             }
             at += 4 + total;
         }
         keepRest(at, end);
     }
 
-    /** As stock peers do with a request that they do not know. */
-    private void answerQuestion(int code, int opaque) {
-        questions++;
+    /** Responds as Apache RocketMQ does to an unknown request. */
+    private void respondUnsupported(int code, int opaque) {
+        serverRequests++;
         byte[] header = ("{\"code\":3,\"flag\":1,\"language\":\"JAVA\",\"opaque\":" + opaque
                         + ",\"remark\":\" request type " + code
                         + " not supported\",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":513}")
@@ -149,9 +149,9 @@ final class Link implements AutoCloseable {
                 .array());
     }
 
-    /** How often the server asked something, such as for a sign of life, and was answered. */
-    long questions() {
-        return questions;
+    /** The number of requests from the server, such as liveness probes, that got a response. */
+    long serverRequests() {
+        return serverRequests;
     }
 
     private void keepRest(int at, int end) {

@@ -79,7 +79,7 @@ final class LiteWorkloads {
         long messages = roundsFor(names, seconds);
         long cpuNanos = ProcessCost.of(broker.server().pid()).since(before).workNanos();
         double residentMib = ProcessCost.residentKib(broker.server().pid()) / 1024.0;
-        broker.crash(Server.Question.ANY);
+        broker.crash(Server.StartupProbe.ANY);
         ListLiteTopics.Listing kept = ListLiteTopics.Listing.decode(
                 call.apply(new ListLiteTopics(TOPIC, "", 0)).join().body());
         if (kept.total() != names || kept.groups().get(0).lag() != 0) {

@@ -5,14 +5,14 @@ import java.util.Locale;
 /**
  * One measured value.
  *
- * @param work what was done, such as {@code route-8x32}
- * @param size the landscape, or {@code -} where none matters
- * @param server who did it
+ * @param workload the workload, such as {@code route-8x32}
+ * @param size the cluster layout, or {@code -} if it does not matter
+ * @param server the measured server
  * @param round counts from 1
  * @param metric name with its unit
  * @param value in that unit
  */
-record Measured(String work, String size, Server.Kind server, int round, String metric, double value) {
+record Measured(String workload, String size, Server.Kind server, int round, String metric, double value) {
     static final String CPU = "server CPU us/request";
     static final String COLLECTOR = "of it GC us/request";
     static final String COMPILER = "JIT us/request";
@@ -50,7 +50,7 @@ record Measured(String work, String size, Server.Kind server, int round, String 
     String csv() {
         return String.join(
                 ",",
-                work,
+                workload,
                 size,
                 server.name(),
                 Integer.toString(round),

@@ -38,7 +38,7 @@ final class PharosSystem implements MessagingSystem {
         Map<String, String> settings = new HashMap<>(brokerSettings);
         settings.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", address()));
         plan = Server.Plan.fresh(Server.Role.BROKER, settings);
-        broker = Server.start(Server.Kind.PHAROS, start, plan, Server.Question.ANY);
+        broker = Server.start(Server.Kind.PHAROS, start, plan, Server.StartupProbe.ANY);
         client = PharosClient.connect(address());
         client.queues("TBW102");
     }
@@ -58,7 +58,7 @@ final class PharosSystem implements MessagingSystem {
                     Server.Kind.PHAROS,
                     new Server.Launcher(List.of(), Path.of(""), launcher),
                     Server.Plan.fresh(Server.Role.BROKER, slave),
-                    Server.Question.ANY));
+                    Server.StartupProbe.ANY));
         }
         // The slaves register, and then connect to their master.
         Server.pause(Duration.ofSeconds(5));
@@ -82,7 +82,10 @@ final class PharosSystem implements MessagingSystem {
         plan.settings().putAll(settings);
         broker.kill();
         broker = Server.start(
-                Server.Kind.PHAROS, new Server.Launcher(List.of(), Path.of(""), launcher), plan, Server.Question.ANY);
+                Server.Kind.PHAROS,
+                new Server.Launcher(List.of(), Path.of(""), launcher),
+                plan,
+                Server.StartupProbe.ANY);
     }
 
     String address() {

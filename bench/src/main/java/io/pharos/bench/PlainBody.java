@@ -3,9 +3,9 @@ package io.pharos.bench;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The JSON body of one broker's registration, written as a stock 5.x broker writes it, with places that can be changed
- * without changing its length: the version of the topics, one queue number per topic, and the version of the static-topic
- * mapping, whose time a stock broker sets anew in each registration although nothing has changed. Owned by one thread.
+ * The JSON body of one broker's registration, as an Apache RocketMQ 5.x broker writes it. Three fields can be changed
+ * in place: the topics' data version, one queue count per topic, and the static-topic mapping version. The real broker
+ * updates the timestamp of the latter in each registration, even if nothing changed. Owned by one thread.
  */
 final class PlainBody {
     private final byte[] bytes;
@@ -16,21 +16,21 @@ final class PlainBody {
     private long mappingTime = 1_790_000_000_000L;
     private int changes;
 
-    PlainBody(Landscape landscape, int broker) {
-        StringBuilder text = new StringBuilder(200 * landscape.topics() + 1000);
+    PlainBody(ClusterLayout layout, int broker) {
+        StringBuilder text = new StringBuilder(200 * layout.topics() + 1000);
         text.append("{\"filterServerList\":[],\"topicConfigSerializeWrapper\":{\"dataVersion\":{\"counter\":");
         counterAt = text.length();
         text.append(counter).append(",\"stateVersion\":0,\"timestamp\":").append(1_790_000_000_000L + broker);
         text.append("},\"mappingDataVersion\":{\"counter\":0,\"stateVersion\":0,\"timestamp\":");
         mappingTimeAt = text.length();
         text.append(mappingTime).append("},\"topicConfigTable\":{");
-        queuesAt = new int[landscape.topics()];
-        for (int i = 0; i < landscape.topics(); i++) {
-            if (landscape.hasTopic(broker, i)) {
-                queuesAt[i] = append(text, landscape.topic(i));
+        queuesAt = new int[layout.topics()];
+        for (int i = 0; i < layout.topics(); i++) {
+            if (layout.hasTopic(broker, i)) {
+                queuesAt[i] = append(text, layout.topic(i));
             }
         }
-        for (String topic : landscape.ownTopics(broker)) {
+        for (String topic : layout.ownTopics(broker)) {
             int unused = append(text, topic);
         }
         text.append("},\"topicQueueMappingDetailMap\":{},\"topicQueueMappingInfoMap\":{}}}");
@@ -52,7 +52,7 @@ final class PlainBody {
         return bytes;
     }
 
-    /** What a stock broker does between two registrations of the same topics. */
+    /** Applies the change that an Apache RocketMQ broker makes between two registrations of the same topics. */
     void touch() {
         mappingTime += 30_000;
         Frame.putDigits(bytes, mappingTimeAt, 13, mappingTime);

@@ -26,7 +26,7 @@ final class Plot {
 
     private final Results results;
 
-    private record Line(String work, String colour) {}
+    private record Line(String workload, String colour) {}
 
     private record Point(double x, double y) {}
 
@@ -44,13 +44,13 @@ final class Plot {
         int legend = TOP + 10;
         for (Line line : LINES) {
             for (Server.Kind server : List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS)) {
-                List<Point> points = points(line.work, server);
+                List<Point> points = points(line.workload, server);
                 if (!points.isEmpty()) {
                     boolean dashed = server == Server.Kind.ORIGINAL;
                     draw(svg, points, line.colour, dashed);
                     int x = WIDTH - RIGHT + 20;
                     draw(svg, List.of(new Point(x, legend), new Point(x + 30, legend)), line.colour, dashed);
-                    text(svg, x + 38, legend + 4, server.name().toLowerCase(Locale.ROOT) + " " + line.work);
+                    text(svg, x + 38, legend + 4, server.name().toLowerCase(Locale.ROOT) + " " + line.workload);
                     legend += 22;
                 }
             }
@@ -70,10 +70,10 @@ final class Plot {
         }
     }
 
-    private List<Point> points(String work, Server.Kind server) {
+    private List<Point> points(String workload, Server.Kind server) {
         List<Point> points = new ArrayList<>();
-        for (String size : results.sizes(work)) {
-            OptionalDouble cpu = results.median(work, size, server, Measured.CPU);
+        for (String size : results.sizes(workload)) {
+            OptionalDouble cpu = results.median(workload, size, server, Measured.CPU);
             if (cpu.isPresent()) {
                 points.add(new Point(x(Results.topics(size)), y(cpu.getAsDouble())));
             }

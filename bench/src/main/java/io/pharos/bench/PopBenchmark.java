@@ -31,7 +31,7 @@ public final class PopBenchmark implements Callable<Integer> {
     static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx2g");
     private static final int STARTS = 5;
 
-    enum Work {
+    enum Workload {
         POP,
         GRPC,
         GRPC_SATURATED,
@@ -50,7 +50,7 @@ public final class PopBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private Set<Work> works = EnumSet.complementOf(EnumSet.of(Work.LITE));
+    private Set<Workload> works = EnumSet.complementOf(EnumSet.of(Workload.LITE));
 
     @Option(names = "--servers", split = ",", description = "original,pharos in the order of their turns")
     private List<Server.Kind> servers = List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS);
@@ -102,33 +102,33 @@ public final class PopBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (works.contains(Work.GRPC)) {
+        if (works.contains(Workload.GRPC)) {
             compareGrpc(false);
         }
-        if (works.contains(Work.GRPC_SATURATED)) {
+        if (works.contains(Workload.GRPC_SATURATED)) {
             compareGrpc(true);
         }
         for (Server.Kind kind : servers) {
-            if (works.contains(Work.POP)) {
+            if (works.contains(Workload.POP)) {
                 comparePop(kind);
             }
-            if (works.contains(Work.LITE)) {
+            if (works.contains(Workload.LITE)) {
                 compareLite(kind);
             }
         }
-        for (int count : works.contains(Work.LITE_NAMES) ? List.of(activeNames, names) : List.<Integer>of()) {
+        for (int count : works.contains(Workload.LITE_NAMES) ? List.of(activeNames, names) : List.<Integer>of()) {
             try (Broker broker = Broker.start(Server.Kind.PHAROS, launcher(List.of()), false);
                     PopWorkloads workloads = new PopWorkloads(broker)) {
                 record(Server.Kind.PHAROS, workloads.lite().manyNames(count, warmUp, seconds));
             }
         }
-        if (works.contains(Work.UNACKNOWLEDGED)) {
+        if (works.contains(Workload.UNACKNOWLEDGED)) {
             try (Broker broker = Broker.start(Server.Kind.PHAROS, launcher(List.of()), false);
                     PopWorkloads workloads = new PopWorkloads(broker)) {
                 record(Server.Kind.PHAROS, workloads.unacknowledged(unacknowledged));
             }
         }
-        if (works.contains(Work.START)) {
+        if (works.contains(Workload.START)) {
             starts();
         }
         System.out.println("| Figure | Apache | Pharos |\n|---|---:|---:|");

@@ -82,7 +82,7 @@ final class PopWorkloads implements AutoCloseable {
             held += popped.size();
         }
         double residentMib = ProcessCost.residentKib(broker.server().pid()) / 1024.0;
-        broker.crash(Server.Question.ANY);
+        broker.crash(Server.StartupProbe.ANY);
         if (!pop("holding").join().isEmpty()) {
             throw new IOException("a held message was delivered again after the restart");
         }

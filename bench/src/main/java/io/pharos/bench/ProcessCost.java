@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a process has used so far, from the operating system's own accounting: {@code /proc/<pid>/task/<tid>/schedstat},
- * whose first number is the nanoseconds that the thread has run. A thread that ended between two samples is not counted.
+ * A sample of a process's CPU time, read from {@code /proc/<pid>/task/<tid>/schedstat}, whose first number is the
+ * nanoseconds that the thread has run. A thread that ended between two samples is not counted.
  */
 final class ProcessCost {
     private static final int SECTORS_WRITTEN = 6;
@@ -23,7 +23,7 @@ final class ProcessCost {
         this.threads = threads;
     }
 
-    /** CPU of a span of time, in nanoseconds: compiler threads apart, garbage collection within {@code workNanos}. */
+    /** CPU time in nanoseconds. {@code workNanos} includes garbage collection and excludes the compiler threads. */
     record Spent(long workNanos, long compilerNanos, long collectorNanos) {}
 
     private record ThreadCost(String name, long nanos) {
@@ -59,7 +59,7 @@ final class ProcessCost {
         }
     }
 
-    /** What this later sample has spent since {@code before}. */
+    /** The CPU time between {@code before} and this sample. */
     Spent since(ProcessCost before) {
         long work = 0;
         long compiler = 0;
@@ -78,7 +78,7 @@ final class ProcessCost {
         return new Spent(work, compiler, collector);
     }
 
-    /** All that the process has spent since its start, the compiler included. */
+    /** The CPU time since the process started, including the compiler. */
     long totalNanos() {
         return threads.values().stream().mapToLong(ThreadCost::nanos).sum();
     }
@@ -88,7 +88,7 @@ final class ProcessCost {
         return number(pid, "status", "VmRSS:");
     }
 
-    /** Bytes of the pages that the process has made dirty, counted each time; all of them are written some day. */
+    /** The bytes of pages that the process has dirtied, counted each time. All of them are eventually written. */
     static long dirtiedBytes(long pid) {
         return number(pid, "io", "write_bytes:");
     }
@@ -98,7 +98,7 @@ final class ProcessCost {
         return number(pid, "io", "read_bytes:");
     }
 
-    /** Bytes that all processes have had written to the disk that holds a file. */
+    /** The bytes written to the disk that holds a file, by all processes. */
     static long diskBytes(Path file) {
         try {
             long device = ((Number) Files.getAttribute(file, "unix:dev")).longValue();
@@ -124,7 +124,7 @@ final class ProcessCost {
         throw new IllegalStateException("no " + name + " for process " + pid);
     }
 
-    /** Connections that the kernel turned away since it started because an accept queue was full, machine-wide. */
+    /** The machine-wide number of connections dropped since boot because an accept queue was full. */
     static long acceptOverflows() {
         try {
             String[] names = {};

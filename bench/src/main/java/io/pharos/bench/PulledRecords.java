@@ -3,7 +3,7 @@ package io.pharos.bench;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The records in the answer to a pull, of brokers and producers with IPv4 addresses. */
+/** The records in a pull response. Brokers and producers must have IPv4 addresses. */
 final class PulledRecords {
     private static final int QUEUE_OFFSET_AT = 20;
     private static final int BODY_LENGTH_AT = 84;
@@ -11,16 +11,16 @@ final class PulledRecords {
 
     private PulledRecords() {}
 
-    /** Sees each message's body. */
+    /** Receives each message's body. */
     interface Bodies {
         void body(ByteBuffer bytes, int at);
     }
 
     /**
-     * Walks through them.
+     * Iterates over the records.
      *
-     * @param first queue offset of the first; each that follows must have the next
-     * @return how many there were
+     * @param first the queue offset of the first record; the following offsets must be consecutive
+     * @return the number of records
      */
     static int walk(byte[] bytes, int at, int length, long first, Bodies bodies) throws IOException {
         ByteBuffer records = ByteBuffer.wrap(bytes);

@@ -15,9 +15,9 @@ final class Pulls implements Generator.Traffic {
     private long messages;
 
     /**
-     * Begins at each queue's start.
+     * Starts at the beginning of each queue.
      *
-     * @param ends offset behind the last message of each queue; there are as many queues as consumers, or a multiple
+     * @param ends the offset after the last message of each queue; the queue count is a multiple of the consumer count
      */
     Pulls(String topic, long[] ends, int consumers) {
         this.ends = ends.clone();
@@ -33,7 +33,7 @@ final class Pulls implements Generator.Traffic {
         }
     }
 
-    /** Read so far. */
+    /** The number of messages read so far. */
     long messages() {
         return messages;
     }

@@ -34,7 +34,7 @@ public final class ReplicationBenchmark implements Callable<Integer> {
     private static final int CREATIONS = 100;
     private static final int TOPICS_PER_REQUEST = 1_000;
 
-    enum Work {
+    enum Workload {
         ONE_COPY,
         TWO_COPIES,
         CATCH_UP,
@@ -45,7 +45,7 @@ public final class ReplicationBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private Set<Work> works = EnumSet.allOf(Work.class);
+    private Set<Workload> works = EnumSet.allOf(Workload.class);
 
     @Option(names = "--servers", split = ",", description = "original,pharos in the order of their turns")
     private List<Server.Kind> servers = List.of(Server.Kind.ORIGINAL, Server.Kind.PHAROS);
@@ -82,16 +82,16 @@ public final class ReplicationBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, ReflectiveOperationException {
-        for (Work work : EnumSet.copyOf(works)) {
+        for (Workload workload : EnumSet.copyOf(works)) {
             for (Server.Kind next : servers) {
                 kind = next;
-                switch (work) {
+                switch (workload) {
                     case ONE_COPY -> fixedRoles(1);
                     case TWO_COPIES -> fixedRoles(2);
                     case CATCH_UP -> catchUp();
                     case THREE_COPIES -> controlled();
                     case FAILOVER -> {
-                        if (!works.contains(Work.THREE_COPIES)) {
+                        if (!works.contains(Workload.THREE_COPIES)) {
                             controlled();
                         }
                     }
@@ -189,10 +189,10 @@ public final class ReplicationBenchmark implements Callable<Integer> {
                 group.add(Map.of());
             }
             group.prepare(group.awaitMaster());
-            if (works.contains(Work.FAILOVER)) {
+            if (works.contains(Workload.FAILOVER)) {
                 failovers(group);
             }
-            if (works.contains(Work.THREE_COPIES)) {
+            if (works.contains(Workload.THREE_COPIES)) {
                 idleControllers(group);
                 sends(group, group.awaitMaster());
             }
@@ -257,7 +257,7 @@ public final class ReplicationBenchmark implements Callable<Integer> {
         if (freeze) {
             master.server().freeze(false);
         } else {
-            master.crash(Server.Question.ANY);
+            master.crash(Server.StartupProbe.ANY);
         }
         return outages;
     }

@@ -3,7 +3,7 @@ package io.pharos.bench;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** Writes the results as Markdown: first the targets, then every metric of every work. */
+/** Writes the results as Markdown: first the targets, then every metric of every workload. */
 final class Report {
     private static final List<Target> TARGETS = List.of(
             new Target("route-8x32", "", Measured.CPU, 5),
@@ -28,13 +28,13 @@ final class Report {
             new Target("idle", "-", Measured.ACCEPT_BYTES, 1),
             new Target("idle", "-", Measured.ACCEPT_CPU, 3));
 
-    /** What the original has no counterpart of. */
+    /** Targets for features that Apache RocketMQ does not have. */
     private static final List<Limit> LIMITS = List.of(
             new Limit("watch", Measured.P99, 100_000),
             new Limit("watch", Measured.CPU, 20),
             new Limit("probe", Measured.CORE_SHARE, 0.5));
 
-    private static final List<String> WORKS = List.of(
+    private static final List<String> WORKLOADS = List.of(
             "route-8x32",
             "route-64x1",
             "route-scaling",
@@ -59,10 +59,10 @@ final class Report {
     private final Results results;
 
     /** @param size empty for every size that was measured */
-    private record Target(String work, String size, String metric, int divisor) {}
+    private record Target(String workload, String size, String metric, int divisor) {}
 
-    /** What a metric of Pharos must not exceed, at every size that was measured. */
-    private record Limit(String work, String metric, double most) {}
+    /** An upper limit for a metric of Pharos, at every measured size. */
+    private record Limit(String workload, String metric, double max) {}
 
     Report(Results results) {
         this.results = results;
@@ -72,9 +72,9 @@ final class Report {
         StringBuilder text = new StringBuilder();
         targets(text);
         limits(text);
-        for (String work : WORKS) {
-            if (!results.sizes(work).isEmpty()) {
-                Tables.details(text, results, work);
+        for (String workload : WORKLOADS) {
+            if (!results.sizes(workload).isEmpty()) {
+                Tables.details(text, results, workload);
             }
         }
         return text.toString();
@@ -85,20 +85,20 @@ final class Report {
         text.append("| Workload | Size | Metric | Apache | Pharos | Apache / Pharos | Target (min) | Met |\n");
         text.append("|---|---|---|---:|---:|---:|---:|---|\n");
         for (Target target : TARGETS) {
-            List<String> sizes = target.size.isEmpty() ? results.sizes(target.work) : List.of(target.size);
+            List<String> sizes = target.size.isEmpty() ? results.sizes(target.workload) : List.of(target.size);
             for (String size : sizes) {
-                OptionalDouble original = median(target, size, Server.Kind.ORIGINAL);
+                OptionalDouble apache = median(target, size, Server.Kind.ORIGINAL);
                 OptionalDouble pharos = median(target, size, Server.Kind.PHAROS);
-                if (original.isEmpty() || pharos.isEmpty()) {
+                if (apache.isEmpty() || pharos.isEmpty()) {
                     continue;
                 }
-                double ratio = original.getAsDouble() / pharos.getAsDouble();
+                double ratio = apache.getAsDouble() / pharos.getAsDouble();
                 text.append("| %s | %s | %s | %s | %s | %s | %d | %s |%n"
                         .formatted(
-                                target.work,
+                                target.workload,
                                 size,
                                 target.metric,
-                                Tables.number(original.getAsDouble()),
+                                Tables.number(apache.getAsDouble()),
                                 Tables.number(pharos.getAsDouble()),
                                 Tables.number(ratio),
                                 target.divisor,
@@ -111,9 +111,9 @@ final class Report {
         text.append("\n### Targets for Pharos only\n\n");
         text.append("| Workload | Size | Metric | Pharos | Target (max) | Met |\n|---|---|---|---:|---:|---|\n");
         for (Limit limit : LIMITS) {
-            for (String size : results.sizes(limit.work)) {
-                results.median(limit.work, size, Server.Kind.PHAROS, limit.metric)
-                        .ifPresent(value -> limit(text, limit.work, size, limit.metric, value, limit.most));
+            for (String size : results.sizes(limit.workload)) {
+                results.median(limit.workload, size, Server.Kind.PHAROS, limit.metric)
+                        .ifPresent(value -> limit(text, limit.workload, size, limit.metric, value, limit.max));
             }
         }
         for (String size : results.sizes("poll-8x32")) {
@@ -130,7 +130,7 @@ final class Report {
             if (with.isPresent() && without.isPresent()) {
                 double spread = results.spread("paired-without", size, Server.Kind.PHAROS, Measured.CPU);
                 double ratio = with.getAsDouble() / without.getAsDouble();
-                // Too cheap is as wrong as too dear: then the two servers differ in more than what was switched on.
+                // Too low is as wrong as too high: it means that the servers differ in more than the enabled features.
                 text.append("| paired-with | %s | of the CPU of paired-without | %s | 1 +- %s | %s |%n"
                         .formatted(
                                 size,
@@ -141,18 +141,19 @@ final class Report {
         }
     }
 
-    private static void limit(StringBuilder text, String work, String size, String metric, double value, double most) {
+    private static void limit(
+            StringBuilder text, String workload, String size, String metric, double value, double max) {
         text.append("| %s | %s | %s | %s | %s | %s |%n"
                 .formatted(
-                        work,
+                        workload,
                         size,
                         metric,
                         Tables.number(value),
-                        Tables.number(most),
-                        value <= most ? "yes" : "**no**"));
+                        Tables.number(max),
+                        value <= max ? "yes" : "**no**"));
     }
 
     private OptionalDouble median(Target target, String size, Server.Kind server) {
-        return results.median(target.work, size, server, target.metric);
+        return results.median(target.workload, size, server, target.metric);
     }
 }

@@ -32,15 +32,15 @@ final class Results {
         return new Results(values);
     }
 
-    private record Cell(String work, String size, Server.Kind server) {}
+    private record Cell(String workload, String size, Server.Kind server) {}
 
     Results with(List<Measured> fresh) {
         Set<Cell> again = new HashSet<>();
         for (Measured value : fresh) {
-            again.add(new Cell(value.work(), value.size(), value.server()));
+            again.add(new Cell(value.workload(), value.size(), value.server()));
         }
         List<Measured> merged = new ArrayList<>(values);
-        merged.removeIf(value -> again.contains(new Cell(value.work(), value.size(), value.server())));
+        merged.removeIf(value -> again.contains(new Cell(value.workload(), value.size(), value.server())));
         merged.addAll(fresh);
         return new Results(merged);
     }
@@ -54,9 +54,9 @@ final class Results {
     }
 
     /** Median over the rounds. */
-    OptionalDouble median(String work, String size, Server.Kind server, String metric) {
+    OptionalDouble median(String workload, String size, Server.Kind server, String metric) {
         double[] sorted = values.stream()
-                .filter(v -> v.work().equals(work)
+                .filter(v -> v.workload().equals(workload)
                         && v.size().equals(size)
                         && v.server() == server
                         && v.metric().equals(metric))
@@ -70,39 +70,39 @@ final class Results {
         return OptionalDouble.of(sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2);
     }
 
-    /** Distance of the largest from the smallest round, as a share of the median; 0 when nothing was measured. */
-    double spread(String work, String size, Server.Kind server, String metric) {
+    /** The range of the rounds divided by their median; 0 if nothing was measured. */
+    double spread(String workload, String size, Server.Kind server, String metric) {
         DoubleSummaryStatistics all = values.stream()
-                .filter(v -> v.work().equals(work)
+                .filter(v -> v.workload().equals(workload)
                         && v.size().equals(size)
                         && v.server() == server
                         && v.metric().equals(metric))
                 .mapToDouble(Measured::value)
                 .summaryStatistics();
-        OptionalDouble median = median(work, size, server, metric);
+        OptionalDouble median = median(workload, size, server, metric);
         return median.isEmpty() ? 0 : (all.getMax() - all.getMin()) / median.getAsDouble();
     }
 
-    /** The sizes at which some work was measured, smallest first. */
-    List<String> sizes(String work) {
+    /** The sizes at which a workload was measured, smallest first. */
+    List<String> sizes(String workload) {
         return values.stream()
-                .filter(value -> value.work().equals(work))
+                .filter(value -> value.workload().equals(workload))
                 .map(Measured::size)
                 .distinct()
                 .sorted((a, b) -> Integer.compare(topics(a), topics(b)))
                 .toList();
     }
 
-    /** The metrics that were taken of some work, in the order of the file. */
-    List<String> metrics(String work) {
+    /** The metrics of a workload, in file order. */
+    List<String> metrics(String workload) {
         return values.stream()
-                .filter(value -> value.work().equals(work))
+                .filter(value -> value.workload().equals(workload))
                 .map(Measured::metric)
                 .distinct()
                 .toList();
     }
 
     static int topics(String size) {
-        return size.equals("-") ? 0 : Landscape.parse(size).topics();
+        return size.equals("-") ? 0 : ClusterLayout.parse(size).topics();
     }
 }

@@ -33,12 +33,12 @@ final class Sends implements Generator.Traffic {
         }
     }
 
-    /** Messages that were taken. */
+    /** The number of accepted messages. */
     long stored() {
         return stored;
     }
 
-    /** Messages that a busy broker did not take. */
+    /** The number of messages that a busy broker rejected. */
     long refused() {
         return refused;
     }
@@ -48,7 +48,7 @@ final class Sends implements Generator.Traffic {
         return frame(opaque);
     }
 
-    /** The request with a number, which is in the keys of its messages; valid until the next is asked for. */
+    /** Returns a request whose message keys contain the opaque. It is valid until the next call. */
     Frame frame(int opaque) {
         int queue = opaque % frames.length;
         Frame frame = frames[queue];

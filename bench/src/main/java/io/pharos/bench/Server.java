@@ -22,7 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A server process under measurement, with a home folder of its own that holds all that it writes. */
+/** A server process under measurement. It writes only to its own home directory. */
 final class Server implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int FIRST_PORT = 20_000;
@@ -35,7 +35,7 @@ final class Server implements AutoCloseable {
     private final long startNanos;
     private final long startCpuNanos;
 
-    /** What can be measured. */
+    /** The servers that can be measured. {@code ORIGINAL} is Apache RocketMQ. */
     enum Kind {
         ORIGINAL,
         PHAROS,
@@ -51,10 +51,10 @@ final class Server implements AutoCloseable {
         private final String command;
 
         /**
-         * Names what starts it.
+         * Names the entry points of the role.
          *
-         * @param mainClass of the original
-         * @param command of Pharos
+         * @param mainClass Apache RocketMQ's main class
+         * @param command the Pharos subcommand
          */
         Role(String mainClass, String command) {
             this.mainClass = mainClass;
@@ -63,9 +63,9 @@ final class Server implements AutoCloseable {
     }
 
     /**
-     * What a server is started with; the same again starts it again.
+     * The launch parameters of a server, which can be reused for a restart.
      *
-     * @param home holds all that it writes
+     * @param home the directory for everything that it writes
      * @param settings the lines of its configuration
      */
     record Plan(Role role, Path home, int port, Map<String, String> settings) {
@@ -76,13 +76,13 @@ final class Server implements AutoCloseable {
     }
 
     /**
-     * Asked again and again while a server starts.
+     * A request that is repeated until a starting server responds.
      *
-     * @param expected text that the answer must have
+     * @param expected text that the response must contain
      */
-    record Question(Frame frame, String expected) {
-        /** Any answer will do. */
-        static final Question ANY = new Question(Frame.of(105, "\"topic\":\"none\"", new byte[0]), "\"code\":");
+    record StartupProbe(Frame frame, String expected) {
+        /** Accepts any response. */
+        static final StartupProbe ANY = new StartupProbe(Frame.of(105, "\"topic\":\"none\"", new byte[0]), "\"code\":");
     }
 
     private Server(Kind kind, Plan plan, Process process, long startNanos, long startCpuNanos) {
@@ -97,11 +97,11 @@ final class Server implements AutoCloseable {
      * How servers are started.
      *
      * @param jvmOptions the same for every kind, after those that its own start script gives
-     * @param originalClassPath file that holds the class path of the original
+     * @param apacheClassPathFile the file that holds Apache RocketMQ's class path
      * @param pharos the start script of Pharos, built
      */
-    record Launcher(List<String> jvmOptions, Path originalClassPath, Path pharos) {
-        /** What the original's start scripts open for it on this JDK. */
+    record Launcher(List<String> jvmOptions, Path apacheClassPathFile, Path pharos) {
+        /** The packages that Apache RocketMQ's start scripts open on this JDK. */
         private static final List<String> OPENED = List.of(
                 "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -111,7 +111,7 @@ final class Server implements AutoCloseable {
         private List<String> command(Kind kind, Plan plan, Path config) throws IOException {
             return switch (kind) {
                 case ORIGINAL -> {
-                    String classPath = Files.readString(originalClassPath).trim();
+                    String classPath = Files.readString(apacheClassPathFile).trim();
                     List<String> command = java(plan.home, classPath, plan.role.mainClass);
                     if (plan.role == Role.BROKER) {
                         command.addAll(1, OPENED);
@@ -138,7 +138,7 @@ final class Server implements AutoCloseable {
         }
     }
 
-    /** Starts a name server and waits for its first answer. */
+    /** Starts a name server and waits for its first response. */
     static Server start(Kind kind, Launcher launcher) throws IOException {
         return start(kind, launcher, Map.of());
     }
@@ -147,11 +147,11 @@ final class Server implements AutoCloseable {
     static Server start(Kind kind, Launcher launcher, Map<String, String> settings) throws IOException {
         Map<String, String> all = new TreeMap<>(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0"));
         all.putAll(settings);
-        return start(kind, launcher, Plan.fresh(Role.NAME_SERVER, all), Question.ANY);
+        return start(kind, launcher, Plan.fresh(Role.NAME_SERVER, all), StartupProbe.ANY);
     }
 
-    /** Starts what is planned and waits until a question is answered as expected. */
-    static Server start(Kind kind, Launcher launcher, Plan plan, Question question) throws IOException {
+    /** Starts a server and waits until the probe succeeds. */
+    static Server start(Kind kind, Launcher launcher, Plan plan, StartupProbe probe) throws IOException {
         Path config = plan.home.resolve("server.properties");
         List<String> lines = new ArrayList<>(List.of("listenPort=" + plan.port));
         plan.settings.forEach((key, value) -> lines.add(key + "=" + value));
@@ -164,7 +164,7 @@ final class Server implements AutoCloseable {
         builder.redirectErrorStream(true).redirectOutput(new File(plan.home.toFile(), "out.log"));
         long begun = System.nanoTime();
         Process process = builder.start();
-        while (!answers(plan.port, question)) {
+        while (!responds(plan.port, probe)) {
             if (!process.isAlive() || System.nanoTime() - begun > START_LIMIT.toNanos()) {
                 process.destroyForcibly();
                 throw new IOException(kind + " did not start:\n" + Files.readString(plan.home.resolve("out.log")));
@@ -176,8 +176,8 @@ final class Server implements AutoCloseable {
     }
 
     /**
-     * A port that nobody listens on now, nor on the one two below, which an original broker takes too. It is none that the
-     * system gives to connections: a client that knocks at such a port before its server is there may reach itself.
+     * Returns a free port whose port minus two is free too, because an Apache RocketMQ broker also binds that. The port
+     * is outside the ephemeral range, where a client that connects before the server listens may connect to itself.
      */
     static int freePort() throws IOException {
         for (int tries = 0; tries < PORT_TRIES; tries++) {
@@ -197,29 +197,29 @@ final class Server implements AutoCloseable {
         }
     }
 
-    private static boolean answers(int port, Question question) throws IOException {
+    private static boolean responds(int port, StartupProbe probe) throws IOException {
         try {
-            if (ask(port, question.frame).contains(question.expected)) {
+            if (call(port, probe.frame).contains(probe.expected)) {
                 return true;
             }
         } catch (ConnectException | EOFException notYet) {
-            // Asked again.
+            // The caller retries.
         }
         pause(Duration.ofMillis(2));
         return false;
     }
 
-    /** Asks over a connection of its own, and gives the header and the body of the answer as one text. */
-    String ask(Frame frame) throws IOException {
-        return ask(port(), frame);
+    /** Sends a request over a new connection, and returns the response's header and body as one string. */
+    String call(Frame frame) throws IOException {
+        return call(port(), frame);
     }
 
-    private static String ask(int port, Frame frame) throws IOException {
+    private static String call(int port, Frame frame) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(frame.bytes());
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            byte[] answer = in.readNBytes(in.readInt());
-            return new String(answer, StandardCharsets.UTF_8);
+            byte[] response = in.readNBytes(in.readInt());
+            return new String(response, StandardCharsets.UTF_8);
         }
     }
 
@@ -245,22 +245,22 @@ final class Server implements AutoCloseable {
         return process.pid();
     }
 
-    /** From the start of the process to its first answer, in nanoseconds. */
+    /** The time from the start of the process to its first response, in nanoseconds. */
     long startNanos() {
         return startNanos;
     }
 
-    /** CPU until the first answer, the compiler included, in nanoseconds. */
+    /** The CPU time until the first response, including the compiler, in nanoseconds. */
     long startCpuNanos() {
         return startCpuNanos;
     }
 
-    /** Stops its threads or lets them go on, so that what it does when idle is not in another's measurements. */
+    /** Suspends or resumes the process, so that its idle work does not disturb the measurement of another server. */
     void freeze(boolean frozen) throws IOException {
         command("kill", frozen ? "-STOP" : "-CONT", Long.toString(pid()));
     }
 
-    /** Waits until the disk has all that was written to it. */
+    /** Flushes the file system that holds the server's files. */
     void settle() throws IOException {
         command("sync", "-f", plan.home.toString());
     }

@@ -48,7 +48,7 @@ final class SignedSends implements Generator.Traffic {
         }
     }
 
-    /** Messages that were accepted. Any thread may ask. */
+    /** The number of accepted messages. Thread-safe. */
     long stored() {
         return stored.get();
     }

@@ -40,7 +40,7 @@ public final class TierBenchmark implements Callable<Integer> {
     /** Lets the broker write its snapshots. */
     private static final Duration SETTLE = Duration.ofSeconds(12);
 
-    enum Work {
+    enum Workload {
         REQUESTS,
         LATENCY,
         REPLAY,
@@ -49,7 +49,7 @@ public final class TierBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--works", split = ",", description = "what to run")
-    private List<Work> works = List.of(Work.values());
+    private List<Workload> works = List.of(Workload.values());
 
     @Option(names = "--messages", description = "of requests, replay and bytes")
     private int messages = 2_000_000;
@@ -88,10 +88,10 @@ public final class TierBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         System.out.println("| Figure | Value |\n|---|---:|");
-        for (Work work : works) {
+        for (Workload workload : works) {
             Path directory = Files.createTempDirectory("bench-tier-");
             try {
-                switch (work) {
+                switch (workload) {
                     case REQUESTS -> requests();
                     case LATENCY -> latency(directory);
                     case REPLAY -> replay(directory);

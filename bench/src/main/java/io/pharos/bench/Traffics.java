@@ -17,21 +17,23 @@ final class Traffics {
         }
     }
 
-    /** Route queries over all topics; each answer must name the topic's brokers and stay the same, byte for byte. */
+    /** Route queries over all topics. Each response must list the topic's brokers and stay identical, byte for byte. */
     static final class Routes implements Generator.Traffic {
-        private final Landscape landscape;
+        private final ClusterLayout layout;
         private final Frame[] queries;
-        private final byte[][] answers;
+        private final byte[][] responses;
         private final boolean steady;
 
-        /** @param steady whether nothing changes meanwhile, so that an answer must equal the first one */
-        Routes(Landscape landscape, boolean steady) {
-            this.landscape = landscape;
+        /**
+         * @param steady whether nothing changes meanwhile, so that a response must equal the first one
+         */
+        Routes(ClusterLayout layout, boolean steady) {
+            this.layout = layout;
             this.steady = steady;
-            queries = new Frame[landscape.topics()];
-            answers = new byte[queries.length][];
+            queries = new Frame[layout.topics()];
+            responses = new byte[queries.length][];
             for (int i = 0; i < queries.length; i++) {
-                queries[i] = landscape.routeQuery(i);
+                queries[i] = layout.routeQuery(i);
             }
         }
 
@@ -43,38 +45,38 @@ final class Traffics {
         @Override
         public void check(Link link, int code, int opaque, byte[] bytes, int at, int length) throws IOException {
             mustBeSuccess(code);
-            byte[] first = answers[opaque % queries.length];
+            byte[] first = responses[opaque % queries.length];
             if (first != null && (first.length == length || !steady)) {
                 if (steady && Arrays.mismatch(first, 0, length, bytes, at, at + length) >= 0) {
                     throw new IOException("the route of a topic changed though nothing was registered");
                 }
                 return;
             }
-            byte[] answer = Arrays.copyOfRange(bytes, at, at + length);
-            int queues = new String(answer, StandardCharsets.UTF_8).split("\"perm\":6", -1).length - 1;
-            if (first != null || queues != landscape.brokersPerTopic()) {
-                throw new IOException("a route with " + queues + " brokers instead of " + landscape.brokersPerTopic());
+            byte[] response = Arrays.copyOfRange(bytes, at, at + length);
+            int queues = new String(response, StandardCharsets.UTF_8).split("\"perm\":6", -1).length - 1;
+            if (first != null || queues != layout.brokersPerTopic()) {
+                throw new IOException("a route with " + queues + " brokers instead of " + layout.brokersPerTopic());
             }
-            answers[opaque % queries.length] = answer;
+            responses[opaque % queries.length] = response;
         }
     }
 
-    /** Route queries that name the revision of the answer they had; a server without revisions answers each in full. */
+    /** Route queries that send the revision of their last response. A server without revisions responds in full. */
     static final class Polls implements Generator.Traffic {
         private static final byte[] REVISION = "\"revision\":\"".getBytes(StandardCharsets.US_ASCII);
         private static final int UNCHANGED = 31_090;
         private static final int MAX_HEADER = 400;
 
-        private final Landscape landscape;
+        private final ClusterLayout layout;
         private final Frame[] polls;
         private final boolean[] named;
 
-        Polls(Landscape landscape) {
-            this.landscape = landscape;
-            polls = new Frame[landscape.topics()];
+        Polls(ClusterLayout layout) {
+            this.layout = layout;
+            polls = new Frame[layout.topics()];
             named = new boolean[polls.length];
             for (int i = 0; i < polls.length; i++) {
-                polls[i] = landscape.routeQuery(i);
+                polls[i] = layout.routeQuery(i);
             }
         }
 
@@ -92,8 +94,8 @@ final class Traffics {
             mustBeSuccess(code);
             String revision = revision(bytes, at);
             if (revision != null) {
-                // The queries that were under way are still answered in full.
-                polls[which] = landscape.poll(which, revision);
+                // Queries that are already in flight still get a full response.
+                polls[which] = layout.poll(which, revision);
                 named[which] = true;
             }
         }
@@ -115,16 +117,16 @@ final class Traffics {
 
     /** Every topic once. */
     static final class EveryTopic implements Generator.Traffic {
-        private final Landscape landscape;
+        private final ClusterLayout layout;
         private int next;
 
-        EveryTopic(Landscape landscape) {
-            this.landscape = landscape;
+        EveryTopic(ClusterLayout layout) {
+            this.layout = layout;
         }
 
         @Override
         public Frame next(Link link, int opaque) {
-            return landscape.routeQuery(next++ % landscape.topics());
+            return layout.routeQuery(next++ % layout.topics());
         }
 
         @Override
@@ -137,9 +139,9 @@ final class Traffics {
     static final class Heartbeats implements Generator.Traffic {
         private final List<Frame> frames = new ArrayList<>();
 
-        Heartbeats(Landscape landscape) {
-            for (int i = 0; i < landscape.brokers(); i++) {
-                frames.add(landscape.heartbeat(i));
+        Heartbeats(ClusterLayout layout) {
+            for (int i = 0; i < layout.brokers(); i++) {
+                frames.add(layout.heartbeat(i));
             }
         }
 
@@ -154,13 +156,13 @@ final class Traffics {
         }
     }
 
-    /** How a broker's registrations follow each other. */
+    /** How consecutive registrations of a broker differ. */
     enum Sequence {
         /** The same bytes each time. */
         SAME_BYTES,
-        /** Nothing but the mapping version's time moves, as a stock 5.x broker does. */
+        /** Only the timestamp of the mapping version changes, as with an Apache RocketMQ 5.x broker. */
         SAME_TOPICS,
-        /** One topic's queues and the version move. */
+        /** One topic's queues and the data version change. */
         ONE_CHANGED,
         /** The same bytes, deflated. */
         DEFLATED
@@ -168,21 +170,21 @@ final class Traffics {
 
     /** Registrations of the broker that belongs to the connection. */
     static final class Registrations implements Generator.Traffic {
-        private final Landscape landscape;
+        private final ClusterLayout layout;
         private final Sequence sequence;
         private final List<PlainBody> bodies;
         private final List<Frame> prepared = new ArrayList<>();
         private int lastTopic;
 
-        Registrations(Landscape landscape, List<PlainBody> bodies, Sequence sequence) {
-            this.landscape = landscape;
+        Registrations(ClusterLayout layout, List<PlainBody> bodies, Sequence sequence) {
+            this.layout = layout;
             this.bodies = bodies;
             this.sequence = sequence;
-            for (int i = 0; i < landscape.brokers(); i++) {
+            for (int i = 0; i < layout.brokers(); i++) {
                 if (sequence == Sequence.SAME_BYTES) {
-                    prepared.add(landscape.registration(i, bodies.get(i).bytes(), false));
+                    prepared.add(layout.registration(i, bodies.get(i).bytes(), false));
                 } else if (sequence == Sequence.DEFLATED) {
-                    prepared.add(landscape.registration(i, landscape.deflatedBody(i), true));
+                    prepared.add(layout.registration(i, layout.deflatedBody(i), true));
                 }
             }
         }
@@ -198,7 +200,7 @@ final class Traffics {
             } else {
                 body.touch();
             }
-            return landscape.registration(link.index(), body.bytes(), false);
+            return layout.registration(link.index(), body.bytes(), false);
         }
 
         /** The topic that the last registration changed. */
@@ -212,40 +214,40 @@ final class Traffics {
         }
     }
 
-    /** Asks for one topic and checks each broker's number of read queues in the answer. */
+    /** Queries one topic and checks each broker's number of read queues in the response. */
     static final class QueuesOf implements Generator.Traffic {
-        private final Landscape landscape;
+        private final ClusterLayout layout;
         private final List<PlainBody> bodies;
         private final int topic;
 
-        QueuesOf(Landscape landscape, List<PlainBody> bodies, int topic) {
-            this.landscape = landscape;
+        QueuesOf(ClusterLayout layout, List<PlainBody> bodies, int topic) {
+            this.layout = layout;
             this.bodies = bodies;
             this.topic = topic;
         }
 
         @Override
         public Frame next(Link link, int opaque) {
-            return landscape.routeQuery(topic);
+            return layout.routeQuery(topic);
         }
 
         @Override
         public void check(Link link, int code, int opaque, byte[] bytes, int at, int length) throws IOException {
             mustBeSuccess(code);
-            String answer = new String(bytes, at, length, StandardCharsets.UTF_8);
-            for (int i = 0; i < landscape.brokers(); i++) {
-                String name = "\"brokerName\":\"" + landscape.broker(i) + "\"";
+            String response = new String(bytes, at, length, StandardCharsets.UTF_8);
+            for (int i = 0; i < layout.brokers(); i++) {
+                String name = "\"brokerName\":\"" + layout.broker(i) + "\"";
                 String wanted = "\"readQueueNums\":" + bodies.get(i).readQueues(topic) + ",";
-                boolean found = Arrays.stream(answer.split("\\{", -1))
+                boolean found = Arrays.stream(response.split("\\{", -1))
                         .anyMatch(object -> object.contains(name) && object.contains(wanted));
                 if (!found) {
-                    throw new IOException("the route of " + landscape.topic(topic) + " lacks " + name + " " + wanted);
+                    throw new IOException("the route of " + layout.topic(topic) + " lacks " + name + " " + wanted);
                 }
             }
         }
     }
 
-    /** Any small frame, for the bare echo server; it does not come back as a question. */
+    /** A small frame for the echo server. It is one-way, so its echo is not mistaken for a server request. */
     static final class Echoes implements Generator.Traffic {
         private final Frame frame = Frame.oneWay(105, "\"topic\":\"trade-order_created_00000\"", new byte[0]);
 

@@ -11,20 +11,20 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Thousands of clients that watch one topic over a connection each, and note when they are told of a change. Driven by one
- * thread, whose turn is part of what is measured.
+ * Thousands of clients that watch one topic, each over its own connection, and record when a change arrives. One thread
+ * drives all of them, and its processing time is part of the measured latency.
  */
 final class Watchers implements AutoCloseable {
     private static final int WATCH_ROUTES = 31_010;
     private static final int ROUTE_CHANGED = 31_012;
     private static final int PER_ADDRESS = 250;
     private static final int AT_ONCE = 500;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Selector selector = Selector.open();
     private final List<Link> links = new ArrayList<>();
     private final Histogram latency = new Histogram(Duration.ofMinutes(2).toNanos(), 3);
-    private final long[] told;
+    private final long[] pushCounts;
     private final Frame watch;
 
     /** A change of the topic's route, made and acknowledged. */
@@ -32,9 +32,9 @@ final class Watchers implements AutoCloseable {
         void make() throws IOException;
     }
 
-    /** Connects all and has them watch. */
+    /** Connects all clients and subscribes them. */
     Watchers(int port, int count, String topic) throws IOException {
-        told = new long[count];
+        pushCounts = new long[count];
         watch = Frame.of(
                 WATCH_ROUTES,
                 "\"acceptStandardJsonOnly\":\"true\"",
@@ -55,7 +55,7 @@ final class Watchers implements AutoCloseable {
         }
     }
 
-    /** Makes a change and waits until each watcher was told of it, once; time runs from before the change. */
+    /** Makes a change and waits until each watcher has received it exactly once. Timing starts before the change. */
     void change(Change change) throws IOException {
         int[] left = {links.size()};
         long start = System.nanoTime();
@@ -65,14 +65,14 @@ final class Watchers implements AutoCloseable {
                 if (code != ROUTE_CHANGED) {
                     throw new IOException("a watcher was sent code " + code);
                 }
-                told[link.index()]++;
+                pushCounts[link.index()]++;
                 latency.recordValue(System.nanoTime() - start);
                 left[0]--;
             });
         }
-        for (long times : told) {
-            if (times != told[0]) {
-                throw new IOException("one watcher was told " + times + " times, another " + told[0]);
+        for (long times : pushCounts) {
+            if (times != pushCounts[0]) {
+                throw new IOException("one watcher was told " + times + " times, another " + pushCounts[0]);
             }
         }
     }
@@ -88,7 +88,7 @@ final class Watchers implements AutoCloseable {
         return new Generator.Run(latency.getTotalCount(), System.nanoTime() - start, ownCpu() - cpu, latency.copy());
     }
 
-    private void turn(long start, Link.Answers sink) throws IOException {
+    private void turn(long start, Link.ResponseHandler sink) throws IOException {
         selector.select(100);
         for (SelectionKey key : selector.selectedKeys()) {
             Link link = (Link) key.attachment();
@@ -100,7 +100,7 @@ final class Watchers implements AutoCloseable {
             link.flush();
         }
         selector.selectedKeys().clear();
-        if (System.nanoTime() - start > PATIENCE.toNanos()) {
+        if (System.nanoTime() - start > TIMEOUT.toNanos()) {
             throw new IOException("some of " + links.size() + " watchers were not told in time");
         }
     }

@@ -1,7 +1,7 @@
 /**
- * Measures a Pharos name server beside the original one: starts both as processes of their own with the same heap, drives
- * them in turns with one load generator and reads what they cost from the operating system. The generator speaks the wire
- * protocol itself over plain sockets with prepared frames, so that it costs little and shares no code with either server.
+ * Compares a Pharos name server with Apache RocketMQ's. It starts both as separate processes with the same heap, drives
+ * them in turn with one load generator, and reads their resource usage from the operating system. The generator sends
+ * prepared frames over plain sockets, so that it is cheap and shares no code with either server.
  */
 @NullMarked
 package io.pharos.bench;

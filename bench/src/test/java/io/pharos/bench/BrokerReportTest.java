@@ -10,10 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BrokerReportTest {
     @TempDir
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Test
-    void aShareIsJudgedByWhatIsWantedOfIt() throws IOException {
+    void ratioIsComparedWithItsTarget() throws IOException {
         String report = report(
                 measured("send-16x8", Server.Kind.ORIGINAL, Measured.MESSAGE_CPU, 30),
                 measured("send-16x8", Server.Kind.PHAROS, Measured.MESSAGE_CPU, 15),
@@ -26,13 +26,13 @@ class BrokerReportTest {
     }
 
     @Test
-    void whatMustNotHappenIsJudgedWithoutTheOriginal() throws IOException {
+    void absoluteLimitNeedsNoApacheResult() throws IOException {
         assertThat(report(measured("groups-leave", Server.Kind.PHAROS, Measured.MISSING, 1)))
                 .contains("| groups-leave | notices missing |  | 1 (0) |  | at most 0 | **no** |");
     }
 
     @Test
-    void noMemberMayBeToldTwiceIn200Millis() throws IOException {
+    void memberMayNotBeNotifiedTwiceIn200Millis() throws IOException {
         assertThat(report(
                         measured("groups-join", Server.Kind.ORIGINAL, Measured.NOTICE_RATE, 7),
                         measured("groups-join", Server.Kind.PHAROS, Measured.NOTICE_RATE, 2)))
@@ -43,10 +43,10 @@ class BrokerReportTest {
     }
 
     private String report(Measured... values) throws IOException {
-        return new BrokerReport(Results.read(folder.resolve("none.csv")).with(List.of(values))).markdown();
+        return new BrokerReport(Results.read(directory.resolve("none.csv")).with(List.of(values))).markdown();
     }
 
-    private static Measured measured(String work, Server.Kind server, String metric, double value) {
-        return new Measured(work, "-", server, 1, metric, value);
+    private static Measured measured(String workload, Server.Kind server, String metric, double value) {
+        return new Measured(workload, "-", server, 1, metric, value);
     }
 }

@@ -28,7 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The generator's requests are read by what reads those of stock clients, and its readings are compared with a store's. */
+/** Decodes the generator's requests with the broker's decoders, and tests its record parser against a real store. */
 class ClientFramesTest {
     private static final int OPAQUE = 123_456_789;
 
@@ -59,8 +59,8 @@ class ClientFramesTest {
     }
 
     @Test
-    void aHeldPullAsksFromTheOffsetThatItCommits() throws Exception {
-        Frame frame = ClientFrames.heldPull("readers", "orders", 3);
+    void longPollReadsFromTheOffsetThatItCommits() throws Exception {
+        Frame frame = ClientFrames.longPoll("readers", "orders", 3);
         ClientFrames.putOffset(frame, 4711);
 
         PullMessage pull = PullMessage.SPEC.decode(decoded(frame));
@@ -86,8 +86,8 @@ class ClientFramesTest {
     }
 
     @Test
-    void recordsAreCountedAndAGapIsAnError(@TempDir Path folder) throws Exception {
-        byte[] records = stored(folder, 5);
+    void recordsAreCountedAndAGapIsAnError(@TempDir Path directory) throws Exception {
+        byte[] records = stored(directory, 5);
         List<Long> firstBytes = new ArrayList<>();
 
         int count = PulledRecords.walk(records, 0, records.length, 0, (body, at) -> firstBytes.add(body.getLong(at)));
@@ -111,10 +111,10 @@ class ClientFramesTest {
         return String.valueOf(MessageProperties.get(properties, MessageProperties.UNIQUE_KEY));
     }
 
-    /** Records as a store gives them; each body begins with its number. */
-    private static byte[] stored(Path folder, int count) throws IOException {
+    /** Returns records as a store reads them. Each body starts with its number. */
+    private static byte[] stored(Path directory, int count) throws IOException {
         Host host = Host.parse("127.0.0.1:1");
-        StoreSettings settings = StoreSettings.in(folder, host).withSizes(64 * 1024, 100);
+        StoreSettings settings = StoreSettings.in(directory, host).withSizes(64 * 1024, 100);
         try (MessageStore store =
                 MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 20, Clock.system(), (topic, queue, next) -> {})) {
             for (long i = 0; i < count; i++) {

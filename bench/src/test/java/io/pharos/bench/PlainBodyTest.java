@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlainBodyTest {
-    private final Landscape landscape = new Landscape(2, 100);
-    private final PlainBody body = new PlainBody(landscape, 0);
+    private final ClusterLayout layout = new ClusterLayout(2, 100);
+    private final PlainBody body = new PlainBody(layout, 0);
 
     @Test
     void touchMovesNothingButTheTimeOfTheMapping() {
@@ -30,7 +30,7 @@ class PlainBodyTest {
         assertThat(different(before, objects()))
                 .hasSize(3)
                 .anySatisfy(object ->
-                        assertThat(object).contains(landscape.topic(topic)).contains("\"readQueueNums\":9"));
+                        assertThat(object).contains(layout.topic(topic)).contains("\"readQueueNums\":9"));
         assertThat(body.readQueues(topic)).isEqualTo(9);
     }
 

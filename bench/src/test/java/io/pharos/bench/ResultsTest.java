@@ -11,11 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ResultsTest {
     @TempDir
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Test
-    void aNewRunReplacesWhatItMeasuredAndKeepsTheRest() throws IOException {
-        Path file = folder.resolve("measurements.csv");
+    void newRunReplacesOnlyItsOwnResults() throws IOException {
+        Path file = directory.resolve("measurements.csv");
         Results.read(file)
                 .with(List.of(value(Server.Kind.ORIGINAL, 1, 10), value(Server.Kind.PHAROS, 1, 4)))
                 .write(file);
@@ -28,7 +28,7 @@ class ResultsTest {
 
     @Test
     void theMedianOfAnEvenNumberOfRoundsIsBetweenTheMiddleTwo() throws IOException {
-        Results results = Results.read(folder.resolve("none.csv"))
+        Results results = Results.read(directory.resolve("none.csv"))
                 .with(List.of(
                         value(Server.Kind.PHAROS, 1, 9),
                         value(Server.Kind.PHAROS, 2, 1),
@@ -40,7 +40,7 @@ class ResultsTest {
 
     @Test
     void theReportSaysWhetherATargetIsReached() throws IOException {
-        Results results = Results.read(folder.resolve("none.csv"))
+        Results results = Results.read(directory.resolve("none.csv"))
                 .with(List.of(value(Server.Kind.ORIGINAL, 1, 10), value(Server.Kind.PHAROS, 1, 2.1)));
 
         assertThat(new Report(results).markdown())
@@ -48,8 +48,8 @@ class ResultsTest {
     }
 
     @Test
-    void aPairIsJudgedByTheSpreadOfItsPlainRuns() throws IOException {
-        Results results = Results.read(folder.resolve("none.csv"))
+    void pairIsComparedWithTheSpreadOfItsBaseline() throws IOException {
+        Results results = Results.read(directory.resolve("none.csv"))
                 .with(List.of(
                         paired("paired-with", 1, 2.1),
                         paired("paired-without", 1, 1.9),
@@ -65,8 +65,8 @@ class ResultsTest {
                 .contains("| paired-with | 10x100 | of the CPU of paired-without | 0.80 | 1 +- 0.15 | **not shown** |");
     }
 
-    private static Measured paired(String work, int round, double value) {
-        return new Measured(work, "10x100", Server.Kind.PHAROS, round, Measured.CPU, value);
+    private static Measured paired(String workload, int round, double value) {
+        return new Measured(workload, "10x100", Server.Kind.PHAROS, round, Measured.CPU, value);
     }
 
     private static Measured value(Server.Kind server, int round, double value) {

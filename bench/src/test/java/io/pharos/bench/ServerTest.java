@@ -9,7 +9,7 @@ class ServerTest {
     private static final int FIRST_PORT_OF_CONNECTIONS = 32_768;
 
     @Test
-    void aServersPortIsNoneThatLinuxGivesToConnections() throws IOException {
+    void serverPortIsOutsideTheEphemeralRange() throws IOException {
         for (int i = 0; i < 50; i++) {
             assertThat(Server.freePort()).isLessThan(FIRST_PORT_OF_CONNECTIONS);
         }

@@ -1,5 +1,5 @@
 /**
- * Tests of the measuring tools themselves: a benchmark that sends the wrong bytes or mixes up its figures proves nothing.
+ * Tests of the benchmark tools themselves, because wrong requests or mixed-up figures would invalidate the results.
  * They need no server.
  */
 @NullMarked

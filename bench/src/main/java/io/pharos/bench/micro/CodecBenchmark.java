@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Reading the headers of a route query and of a message that is sent, and writing an answer's, in both forms. */
+/** Measures decoding the headers of a route query and a send, and encoding a response header, in both formats. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -36,7 +36,7 @@ public class CodecBenchmark {
     private final ByteBuffer send = withoutLength(
             Command.request(SendMessage.SHORT.code(), 123_456_789, message().toExt(), ByteBuffer.allocate(BODY_BYTES)),
             SerializeType.JSON);
-    private final Command answer = Command.response(123_456_789, Reply.ok(new byte[6000]));
+    private final Command response = Command.response(123_456_789, Reply.ok(new byte[6000]));
 
     private static SendMessage message() {
         String properties = "UNIQ_KEY\0017F0000010000000000000000000000001\2WAIT\1true\2TAGS\1TagA\2";
@@ -64,7 +64,7 @@ public class CodecBenchmark {
                 .slice();
     }
 
-    /** A stock client's query. */
+    /** The route query of an Apache RocketMQ client. */
     @Benchmark
     public Command decodeJson() throws MalformedFrame {
         return FrameCodec.decode(json);
@@ -76,21 +76,21 @@ public class CodecBenchmark {
         return FrameCodec.decode(binary);
     }
 
-    /** A stock producer's message. */
+    /** The send request of an Apache RocketMQ producer. */
     @Benchmark
     public SendMessage decodeSend() throws MalformedFrame {
         return SendMessage.SHORT.decode(FrameCodec.decode(send));
     }
 
-    /** What precedes the body of an answer. */
+    /** The part of a response before its body. */
     @Benchmark
     public byte[] encodeJsonHead() {
-        return FrameCodec.encodeHead(answer, SerializeType.JSON);
+        return FrameCodec.encodeHead(response, SerializeType.JSON);
     }
 
     /** The same in the compact form. */
     @Benchmark
     public byte[] encodeBinaryHead() {
-        return FrameCodec.encodeHead(answer, SerializeType.ROCKETMQ);
+        return FrameCodec.encodeHead(response, SerializeType.ROCKETMQ);
     }
 }

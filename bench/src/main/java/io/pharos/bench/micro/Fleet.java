@@ -16,20 +16,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The brokers that route benchmarks are about, and routes whose writer is the benchmark's thread. */
+/** The brokers of the route benchmarks, and routes whose writer is the benchmark thread. */
 final class Fleet {
     static final int BROKERS = 32;
 
     private Fleet() {}
 
-    static Routes routes(RouteEncoder encoder, long answerBytes) {
+    static Routes routes(RouteEncoder encoder, long cacheBytes) {
         return new Routes(
                 Clock.system(),
                 Runnable::run,
                 RouteSettings.DEFAULT,
                 new NoEffects(),
                 encoder,
-                RouteMemory.of(Runtime.getRuntime().maxMemory(), answerBytes),
+                RouteMemory.of(Runtime.getRuntime().maxMemory(), cacheBytes),
                 "run");
     }
 

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What the route writer does with a registration of 10,000 topics from one of 32 brokers. */
+/** Measures how the route writer handles a registration of 10,000 topics from one of 32 brokers. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -54,26 +54,26 @@ public class RegistrationBenchmark {
         return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     }
 
-    /** The same bytes again: the check that spares everything else. */
+    /** The same bytes again: the fast path that skips decoding. */
     @Benchmark
     public @Nullable RegistrationResult unchanged() {
         return routes.unchanged(Fleet.header(0), body, 1);
     }
 
-    /** One topic of 10,000 differs: reading it, finding it and publishing it. */
+    /** One of 10,000 topics differs: decoding, finding and publishing the change. */
     @Benchmark
     public Object oneChanged() {
         flip = !flip;
         return register(1, flip ? otherBody : body);
     }
 
-    /** The same, the reading alone. */
+    /** One topic differs: decoding only. */
     @Benchmark
     public Object oneChangedRead() {
         return routes.decode(Fleet.header(0).identity(), RegistrationCodec.FIRST_FULL_VERSION, false, otherBody);
     }
 
-    /** A broker that nothing is known of: all of it is read. */
+    /** An unknown broker, whose body is decoded in full. */
     @Benchmark
     public Object unknownRead() {
         return routes.decode(Fleet.header(Fleet.BROKERS).identity(), RegistrationCodec.FIRST_FULL_VERSION, false, body);

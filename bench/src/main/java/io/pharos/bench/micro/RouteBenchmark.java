@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The answer to a route query over 32 brokers, kept and made anew, and reading a registration of 10,000 topics. */
+/** Measures cached and uncached route responses for 32 brokers, and decoding a registration of 10,000 topics. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -32,32 +32,32 @@ public class RouteBenchmark {
     private static final RouteEncoder ENCODER =
             (route, strict) -> RouteCodec.encode(route, strict ? JsonDialect.STANDARD : JsonDialect.UNQUOTED_KEYS);
 
-    private final Routes keeping = routes(64 << 20);
-    private final Routes forgetting = routes(1);
+    private final Routes cached = routes(64 << 20);
+    private final Routes uncached = routes(1);
     private final RouteQuery query = new RouteQuery(Fleet.topic(1), true, null);
     private final ByteBuffer plain =
             ByteBuffer.wrap(RegistrationCodec.encodePlain(Fleet.registration(10_000, 1, 8), 1));
     private final ByteBuffer deflated =
             ByteBuffer.wrap(RegistrationCodec.encodeDeflated(Fleet.registration(10_000, 1, 8), true));
 
-    private static Routes routes(long answerBytes) {
-        Routes routes = Fleet.routes(ENCODER, answerBytes);
+    private static Routes routes(long cacheBytes) {
+        Routes routes = Fleet.routes(ENCODER, cacheBytes);
         for (int i = 0; i < Fleet.BROKERS; i++) {
             routes.register(Fleet.header(i), Fleet.registration(100, 1, 8), null, new Origin(i + 1L, () -> true));
         }
         return routes;
     }
 
-    /** Asked for before, nothing has changed since. */
+    /** A cache hit: nothing has changed since the last query. */
     @Benchmark
     public Reply keptAnswer() {
-        return keeping.route(query);
+        return cached.route(query);
     }
 
-    /** The first question after a change. */
+    /** A cache miss: the first query after a change. */
     @Benchmark
     public Reply freshAnswer() {
-        return forgetting.route(query);
+        return uncached.route(query);
     }
 
     /** The plain body of 10,000 topics. */

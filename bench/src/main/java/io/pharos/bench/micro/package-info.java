@@ -1,7 +1,6 @@
 /**
- * JMH measurements of single steps: the codec, the route answer and the registration diff. Run them with
- * {@code bench/jmh}; what they say is about one step in one thread, what a whole request costs is said by the parent
- * package.
+ * JMH benchmarks of single steps: the codec, the route response and the registration diff. Run them with
+ * {@code bench/jmh}. Each measures one step in one thread; the parent package measures whole requests.
  */
 @NullMarked
 package io.pharos.bench.micro;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** Runs the work of producers and consumers against each broker in turns and collects what was measured. */
-final class BrokerContest {
-    /** What is done with one pair of brokers. */
+/** Runs the producer and consumer workloads against each broker in turn and collects the results. */
+final class BrokerSuite {
+    /** The workloads that share one pair of brokers. */
     private static final List<String> MESSAGES =
             List.of("send-1x1", "send-16x8", "batch-16x8", "pull-4", "deliver-1000", "deliver-5000", "groups");
 
@@ -20,54 +20,56 @@ final class BrokerContest {
     private static final int HEARTBEATS_PER_SECOND = 2000;
     private static final int LEAVING = 3;
 
-    /** Of a message in a batch, as it is in the log. */
+    /** The size of a batched message in the commit log. */
     private static final int RECORD_BYTES = 1190;
 
     private static final Duration SETTLE = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Contest.Options options;
+    private final NameServerSuite.Options options;
     private final int logMib;
-    private final Journal journal = new Journal();
+    private final ResultCollector collector = new ResultCollector();
 
-    /** @param logMib messages in the log before a crash, in MiB */
-    BrokerContest(Contest.Options options, int logMib) {
+    /**
+     * @param logMib the size of the log before a crash, in MiB
+     */
+    BrokerSuite(NameServerSuite.Options options, int logMib) {
         this.options = options;
         this.logMib = logMib;
     }
 
     List<Measured> results() {
-        return journal.values();
+        return collector.values();
     }
 
-    /** From nothing to the first answer, and what goes on when nobody asks for anything. */
+    /** Measures the time from launch to the first response, and the resource usage when idle. */
     void starts() throws IOException {
         withFresh("start", (broker, round) -> started("start", broker, round));
         withFresh("idle", this::idle);
     }
 
-    /** What is done with a broker that nothing else was done with. */
-    private interface FreshWork {
+    /** A workload that needs a newly started broker. */
+    private interface FreshWorkload {
         void run(Broker broker, int round) throws IOException;
     }
 
-    /** Does some work in all rounds with brokers that are started for it, in turns, if it is wanted. */
-    private void withFresh(String work, FreshWork drive) throws IOException {
-        if (!options.works().contains(work)) {
+    /** If the workload is selected, runs all its rounds on each server in turn, each time with a new broker. */
+    private void withFresh(String workload, FreshWorkload driver) throws IOException {
+        if (!options.workloads().contains(workload)) {
             return;
         }
         for (int round = 1; round <= options.rounds(); round++) {
             for (Server.Kind kind : options.servers()) {
                 try (Broker broker = Broker.start(kind, options.launcher(), false)) {
-                    drive.run(broker, round);
+                    driver.run(broker, round);
                 }
             }
         }
     }
 
-    private void started(String work, Broker broker, int round) {
-        add(work, broker, round, Measured.START_WALL, broker.server().startNanos() / 1e6);
-        add(work, broker, round, Measured.START_CPU, broker.server().startCpuNanos() / 1e6);
+    private void started(String workload, Broker broker, int round) {
+        add(workload, broker, round, Measured.START_WALL, broker.server().startNanos() / 1e6);
+        add(workload, broker, round, Measured.START_CPU, broker.server().startCpuNanos() / 1e6);
     }
 
     private void idle(Broker broker, int round) throws IOException {
@@ -82,55 +84,57 @@ final class BrokerContest {
         add("idle", broker, round, Measured.RESIDENT, ProcessCost.residentKib(pid) / 1024.0);
     }
 
-    /** What producers and consumers do while nobody waits for the disk. */
+    /** Runs the producer and consumer workloads with asynchronous flush. */
     void messages() throws IOException {
-        if (Collections.disjoint(MESSAGES, options.works())) {
+        if (Collections.disjoint(MESSAGES, options.workloads())) {
             return;
         }
-        try (Turns turns = new Turns(options, false)) {
-            turns.take("send-1x1", (broker, time, round) -> send("send-1x1", broker, new Load(1, 1, 1), time, round));
-            turns.take(
+        try (BrokerRotation rotation = new BrokerRotation(options, false)) {
+            rotation.run("send-1x1", (broker, time, round) -> send("send-1x1", broker, new Load(1, 1, 1), time, round));
+            rotation.run(
                     "send-16x8", (broker, time, round) -> send("send-16x8", broker, new Load(16, 8, 1), time, round));
-            turns.take(
+            rotation.run(
                     "batch-16x8",
                     (broker, time, round) -> send("batch-16x8", broker, new Load(16, 8, BATCH), time, round));
-            turns.take("pull-4", this::pull);
-            turns.take("deliver-1000", (broker, time, round) -> deliver("deliver-1000", broker, 1000, time, round));
-            turns.take("deliver-5000", (broker, time, round) -> deliver("deliver-5000", broker, 5000, time, round));
-            turns.take("groups", this::groups);
+            rotation.run("pull-4", this::pull);
+            rotation.run("deliver-1000", (broker, time, round) -> deliver("deliver-1000", broker, 1000, time, round));
+            rotation.run("deliver-5000", (broker, time, round) -> deliver("deliver-5000", broker, 5000, time, round));
+            rotation.run("groups", this::groups);
         }
     }
 
-    /** Producers that wait for the disk. */
+    /** Runs producers with synchronous flush. */
     void sync() throws IOException {
-        if (!options.works().contains("sync-16x8")) {
+        if (!options.workloads().contains("sync-16x8")) {
             return;
         }
-        try (Turns turns = new Turns(options, true)) {
-            turns.take(
+        try (BrokerRotation rotation = new BrokerRotation(options, true)) {
+            rotation.run(
                     "sync-16x8", (broker, time, round) -> send("sync-16x8", broker, new Load(16, 8, 1), time, round));
         }
     }
 
-    /** @param messages in each request */
+    /**
+     * @param messages the number of messages in each request
+     */
     private record Load(int producers, int inFlight, int messages) {}
 
-    private Broker.Cost send(String work, Broker broker, Load load, Duration time, int round) throws IOException {
-        Sends sends = new Sends(work, QUEUES, load.messages);
-        long before = stored(broker, work);
+    private Broker.Cost send(String workload, Broker broker, Load load, Duration time, int round) throws IOException {
+        Sends sends = new Sends(workload, QUEUES, load.messages);
+        long before = stored(broker, workload);
         try (Generator generator = new Generator(broker.port(), load.producers)) {
             Broker.Cost cost = broker.measure(() -> {
                 Generator.Run run = generator.keepInFlight(load.inFlight, time, sends);
-                // What was answered must also have been done, and be there for consumers.
-                awaitStored(broker, work, before + sends.stored());
+                // Acknowledged messages must also be stored and readable by consumers.
+                awaitStored(broker, workload, before + sends.stored());
                 return run;
             });
-            record(work, broker, round, cost, sends.stored());
+            record(workload, broker, round, cost, sends.stored());
             if (round > 0) {
                 double sent = (double) sends.stored() * ClientFrames.BODY_BYTES;
-                add(work, broker, round, Measured.DIRTIED, cost.dirtied() / sent);
-                add(work, broker, round, Measured.WRITTEN, cost.written() / sent);
-                add(work, broker, round, Measured.REFUSED, (double) sends.refused());
+                add(workload, broker, round, Measured.DIRTIED, cost.dirtied() / sent);
+                add(workload, broker, round, Measured.WRITTEN, cost.written() / sent);
+                add(workload, broker, round, Measured.REFUSED, (double) sends.refused());
             }
             return cost;
         }
@@ -139,7 +143,7 @@ final class BrokerContest {
     private static void awaitStored(Broker broker, String topic, long messages) throws IOException {
         long start = System.nanoTime();
         long stored = stored(broker, topic);
-        while (stored < messages && System.nanoTime() - start < PATIENCE.toNanos()) {
+        while (stored < messages && System.nanoTime() - start < TIMEOUT.toNanos()) {
             Server.pause(Duration.ofMillis(20));
             stored = stored(broker, topic);
         }
@@ -183,29 +187,29 @@ final class BrokerContest {
         }
     }
 
-    private Broker.Cost deliver(String work, Broker broker, int perSecond, Duration time, int round)
+    private Broker.Cost deliver(String workload, Broker broker, int perSecond, Duration time, int round)
             throws IOException {
-        fill(broker, work, QUEUES * BATCH);
-        try (Deliveries deliveries = new Deliveries(broker, work)) {
+        fill(broker, workload, QUEUES * BATCH);
+        try (Deliveries deliveries = new Deliveries(broker, workload)) {
             Broker.Cost cost = broker.measure(() -> deliveries.run(perSecond, time));
-            record(work, broker, round, cost, cost.run().requests());
+            record(workload, broker, round, cost, cost.run().requests());
             return cost;
         }
     }
 
     private Broker.Cost groups(Broker broker, Duration time, int round) throws IOException {
         fill(broker, "groups", QUEUES * BATCH);
-        try (Crowd crowd = new Crowd(broker.port(), GROUPS, "groups")) {
-            Crowd.Joined joined = crowd.join();
-            Broker.Cost cost = broker.measure(() -> crowd.beat(HEARTBEATS_PER_SECOND, time));
-            Crowd.Left left = crowd.leave(LEAVING);
+        try (ConsumerPool consumers = new ConsumerPool(broker.port(), GROUPS, "groups")) {
+            ConsumerPool.Joined joined = consumers.join();
+            Broker.Cost cost = broker.measure(() -> consumers.beat(HEARTBEATS_PER_SECOND, time));
+            ConsumerPool.Left left = consumers.leave(LEAVING);
             if (round == 0) {
                 return cost;
             }
             add("groups-join", broker, round, Measured.ALL_TOLD, joined.nanos() / 1e6);
-            add("groups-join", broker, round, Measured.NOTICES, joined.notices() / (double) crowd.size());
-            add("groups-join", broker, round, Measured.NOTICE_RATE, (double) joined.most());
-            add("groups-join", broker, round, Measured.UNTOLD, (double) joined.untold());
+            add("groups-join", broker, round, Measured.NOTICES, joined.notices() / (double) consumers.size());
+            add("groups-join", broker, round, Measured.NOTICE_RATE, (double) joined.max());
+            add("groups-join", broker, round, Measured.UNTOLD, (double) joined.unnotified());
             record("groups-heartbeat", broker, round, cost, cost.run().requests());
             add("groups-leave", broker, round, Measured.MEDIAN, left.latency().getValueAtPercentile(50) / 1e3);
             add("groups-leave", broker, round, Measured.P99, left.latency().getValueAtPercentile(99) / 1e3);
@@ -214,36 +218,36 @@ final class BrokerContest {
         }
     }
 
-    /** From a start after a kill to the first message that is read. */
+    /** Measures the time from a restart after a kill to the first message read. */
     void crash() throws IOException {
-        // Each round has a log of its own: what a start has put right, the next one does not find again.
+        // Each round needs a new log, because a second startup would find nothing left to repair.
         withFresh("crash", (broker, round) -> {
             fill(broker, "crash", logMib * (1L << 20) / RECORD_BYTES);
-            broker.crash(new Server.Question(ClientFrames.pull("crash", 0), "\"code\":0,"));
+            broker.crash(new Server.StartupProbe(ClientFrames.pull("crash", 0), "\"code\":0,"));
             started("crash", broker, round);
         });
     }
 
-    private void record(String work, Broker broker, int round, Broker.Cost cost, long messages) {
+    private void record(String workload, Broker broker, int round, Broker.Cost cost, long messages) {
         if (round == 0) {
             return;
         }
-        add(work, broker, round, Measured.MESSAGE_CPU, cost.spent().workNanos() / 1e3 / messages);
-        add(work, broker, round, Measured.MESSAGE_COLLECTOR, cost.spent().collectorNanos() / 1e3 / messages);
-        add(work, broker, round, Measured.MESSAGE_COMPILER, cost.spent().compilerNanos() / 1e3 / messages);
-        add(work, broker, round, Measured.MESSAGE_GENERATOR, cost.run().cpuNanos() / 1e3 / messages);
+        add(workload, broker, round, Measured.MESSAGE_CPU, cost.spent().workNanos() / 1e3 / messages);
+        add(workload, broker, round, Measured.MESSAGE_COLLECTOR, cost.spent().collectorNanos() / 1e3 / messages);
+        add(workload, broker, round, Measured.MESSAGE_COMPILER, cost.spent().compilerNanos() / 1e3 / messages);
+        add(workload, broker, round, Measured.MESSAGE_GENERATOR, cost.run().cpuNanos() / 1e3 / messages);
         add(
-                work,
+                workload,
                 broker,
                 round,
                 Measured.MESSAGE_RATE,
                 messages * 1e9 / cost.run().elapsedNanos());
-        add(work, broker, round, Measured.MEDIAN, cost.run().latency().getValueAtPercentile(50) / 1e3);
-        add(work, broker, round, Measured.P99, cost.run().latency().getValueAtPercentile(99) / 1e3);
-        add(work, broker, round, Measured.MAXIMUM, cost.run().latency().getMaxValue() / 1e3);
+        add(workload, broker, round, Measured.MEDIAN, cost.run().latency().getValueAtPercentile(50) / 1e3);
+        add(workload, broker, round, Measured.P99, cost.run().latency().getValueAtPercentile(99) / 1e3);
+        add(workload, broker, round, Measured.MAXIMUM, cost.run().latency().getMaxValue() / 1e3);
     }
 
-    private void add(String work, Broker broker, int round, String metric, double value) {
-        journal.add(work, SIZE, broker.kind(), round, metric, value);
+    private void add(String workload, Broker broker, int round, String metric, double value) {
+        collector.add(workload, SIZE, broker.kind(), round, metric, value);
     }
 }

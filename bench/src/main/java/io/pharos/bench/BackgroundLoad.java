@@ -11,37 +11,37 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What goes on at a server beside the work: clients that watch, brokers that answer probes, and a scrape of its metrics
- * each second. Without extras nothing of that goes on, and the server is told not to offer it.
+ * Background load on a server: watching clients, brokers that respond to probes, and a metrics scrape each second. The
+ * baseline server has none of it, and its probes and metrics are disabled.
  */
-final class Extras implements AutoCloseable {
+final class BackgroundLoad implements AutoCloseable {
     private static final int WATCHERS = 1_000;
     private static final Duration SCRAPES = Duration.ofSeconds(1);
 
-    private final Subject subject;
+    private final NameServerUnderTest subject;
     private final Watchers watchers;
     private final HttpRequest scrape;
     private final HttpClient http = HttpClient.newHttpClient();
     private volatile boolean over;
 
-    /** Settings of a server without extras. */
+    /** The settings of the baseline server. */
     static Map<String, String> none() {
         return Map.of("metricsPort", "-1", "probeAfterMillis", "0");
     }
 
     /**
-     * Begins to watch.
+     * Starts the watchers.
      *
-     * @param watched a topic that nobody asks for
+     * @param watched a topic that is not queried
      */
-    Extras(Subject subject, int metricsPort, String watched) throws IOException {
+    BackgroundLoad(NameServerUnderTest subject, int metricsPort, String watched) throws IOException {
         this.subject = subject;
         this.watchers = new Watchers(subject.server().port(), WATCHERS, watched);
         this.scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metricsPort + "/metrics"))
                 .build();
     }
 
-    /** Goes on until {@link #end}; the subject's brokers are used by nobody else meanwhile. */
+    /** Runs until {@link #end}. No other code may use the server's brokers meanwhile. */
     CompletableFuture<Void> begin() {
         over = false;
         return CompletableFuture.runAsync(() -> {
@@ -61,7 +61,7 @@ final class Extras implements AutoCloseable {
         });
     }
 
-    /** Ends what goes on; fails when something of it failed. */
+    /** Stops the load, and throws if any part of it failed. */
     void end(CompletableFuture<Void> running) {
         over = true;
         running.join();

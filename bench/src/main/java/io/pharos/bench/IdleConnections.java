@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Thousands of connections that arrive as fast as they can, stay idle, and then ask one question each. */
-final class IdleCrowd implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+/** Thousands of connections that open as fast as possible, stay idle, and then send one query each. */
+final class IdleConnections implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int PER_ADDRESS = 250;
 
     private final Selector selector = Selector.open();
     private final List<Link> links = new ArrayList<>();
     private final int port;
 
-    IdleCrowd(int port) throws IOException {
+    IdleConnections(int port) throws IOException {
         this.port = port;
     }
 
@@ -37,13 +37,13 @@ final class IdleCrowd implements AutoCloseable {
         return System.nanoTime() - start;
     }
 
-    /** One query on each connection; all must be answered. */
-    void askOnEach(Generator.Traffic traffic) throws IOException {
+    /** Sends one query on each connection and waits for all responses. */
+    void queryOnEach(Generator.Traffic traffic) throws IOException {
         long start = System.nanoTime();
         int[] left = {links.size()};
         int next = 0;
         while (left[0] > 0) {
-            // A few hundred at a time: clients that happen to ask, not a burst.
+            // A few hundred at a time, to simulate occasional queries instead of a burst.
             while (next < links.size() && next - (links.size() - left[0]) < 256) {
                 Link link = links.get(next);
                 link.send(traffic.next(link, Frame.FIRST_OPAQUE + next), Frame.FIRST_OPAQUE + next);
@@ -72,7 +72,7 @@ final class IdleCrowd implements AutoCloseable {
             ready.ready(key);
         }
         selector.selectedKeys().clear();
-        if (System.nanoTime() - start > PATIENCE.toNanos()) {
+        if (System.nanoTime() - start > TIMEOUT.toNanos()) {
             throw new IOException("some of " + links.size() + " connections were not served in time");
         }
     }

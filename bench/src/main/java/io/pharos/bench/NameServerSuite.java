@@ -16,15 +16,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Runs the work against each server in turns and collects what was measured. */
-final class Contest {
+/** Runs the name server workloads against each server in turn and collects the results. */
+final class NameServerSuite {
     private static final int IDLE_CONNECTIONS = 19_500;
     private static final int WATCHERS = 10_000;
     private static final int PROBED = 300;
     private static final int PROBE_TIMES = 5;
     private static final double PROBE_PERIOD_NANOS = 5e9;
 
-    /** A second's worth, about. */
+    /** The number of changes that take about one second. */
     private static final int CHANGES = 5;
 
     private static final Set<String> STEADY = Set.of(
@@ -38,63 +38,64 @@ final class Contest {
             "register-one-changed");
 
     private final Options options;
-    private final Journal journal = new Journal();
+    private final ResultCollector collector = new ResultCollector();
 
     /**
      * What to run.
      *
      * @param servers in the order of their turns
-     * @param works names of the work to do
-     * @param rounds timed runs per server and work
-     * @param seconds of one timed run
-     * @param warmUp seconds before the first round, per server and work
-     * @param steadySeconds how long re-registrations go on in the memory run
+     * @param workloads the names of the selected workloads
+     * @param rounds timed runs per server and workload
+     * @param seconds the duration of one timed run
+     * @param warmUp seconds before the first round, per server and workload
+     * @param steadySeconds the duration of the re-registrations in the memory workload
      * @param launcher starts the servers
      */
     record Options(
             List<Server.Kind> servers,
-            Set<String> works,
+            Set<String> workloads,
             int rounds,
             int seconds,
             int warmUp,
             int steadySeconds,
             Server.Launcher launcher) {}
 
-    Contest(Options options) {
+    NameServerSuite(Options options) {
         this.options = options;
     }
 
     List<Measured> results() {
-        return journal.values();
+        return collector.values();
     }
 
-    /** Work that one subject does in one run. */
-    private interface Work {
-        void run(Subject subject, Duration time, Consumer<Subject.Cost> result) throws IOException;
+    /** One run of a workload on one server. */
+    private interface Workload {
+        void run(NameServerUnderTest subject, Duration time, Consumer<NameServerUnderTest.Cost> result)
+                throws IOException;
     }
 
-    /** The steady work, at one size. */
-    void steady(Landscape landscape) throws IOException {
-        if (Collections.disjoint(STEADY, options.works())) {
+    /** Runs the steady-state workloads at one cluster size. */
+    void steady(ClusterLayout layout) throws IOException {
+        if (Collections.disjoint(STEADY, options.workloads())) {
             return;
         }
-        List<Subject> subjects = new ArrayList<>();
+        List<NameServerUnderTest> subjects = new ArrayList<>();
         try {
             for (Server.Kind kind : options.servers()) {
-                subjects.add(new Subject(start(kind), landscape));
+                subjects.add(new NameServerUnderTest(start(kind), layout));
             }
             inTurns(
                     subjects,
                     "route-8x32",
-                    (s, time, result) -> s.query(8, 32, new Traffics.Routes(landscape, true), time, result));
+                    (s, time, result) -> s.query(8, 32, new Traffics.Routes(layout, true), time, result));
             inTurns(
                     subjects,
                     "route-64x1",
-                    (s, time, result) -> s.query(64, 1, new Traffics.Routes(landscape, true), time, result));
+                    (s, time, result) -> s.query(64, 1, new Traffics.Routes(layout, true), time, result));
             inTurns(
                     subjects,
                     "poll-8x32",
-                    (s, time, result) -> s.query(8, 32, new Traffics.Polls(landscape), time, result));
+                    (s, time, result) -> s.query(8, 32, new Traffics.Polls(layout), time, result));
             inTurns(subjects, "heartbeat", (s, time, result) -> s.heartbeat(time, result));
             inTurns(
                     subjects,
@@ -119,17 +120,17 @@ final class Contest {
 
     /** Route queries over a number of topics that fits the response cache, and over one that does not. */
     void routeScaling() throws IOException {
-        if (!options.works().contains("route-scaling")) {
+        if (!options.workloads().contains("route-scaling")) {
             return;
         }
-        for (Landscape landscape : List.of(new Landscape(32, 2_000, 8), new Landscape(32, 40_000, 8))) {
-            List<Subject> subjects = new ArrayList<>();
-            Map<Subject, Traffics.Routes> traffic = new HashMap<>();
+        for (ClusterLayout layout : List.of(new ClusterLayout(32, 2_000, 8), new ClusterLayout(32, 40_000, 8))) {
+            List<NameServerUnderTest> subjects = new ArrayList<>();
+            Map<NameServerUnderTest, Traffics.Routes> traffic = new HashMap<>();
             try {
                 for (Server.Kind kind : options.servers()) {
-                    subjects.add(new Subject(start(kind), landscape));
+                    subjects.add(new NameServerUnderTest(start(kind), layout));
                 }
-                subjects.forEach(subject -> traffic.put(subject, new Traffics.Routes(landscape, true)));
+                subjects.forEach(subject -> traffic.put(subject, new Traffics.Routes(layout, true)));
                 inTurns(
                         subjects,
                         "route-scaling",
@@ -140,26 +141,26 @@ final class Contest {
         }
     }
 
-    private static void closeAll(List<Subject> subjects) throws IOException {
-        for (Subject subject : subjects) {
+    private static void closeAll(List<NameServerUnderTest> subjects) throws IOException {
+        for (NameServerUnderTest subject : subjects) {
             subject.close();
         }
     }
 
-    private void inTurns(List<Subject> subjects, String work, Work drive) throws IOException {
-        if (!options.works().contains(work)) {
+    private void inTurns(List<NameServerUnderTest> subjects, String workload, Workload driver) throws IOException {
+        if (!options.workloads().contains(workload)) {
             return;
         }
         for (int round = 0; round <= options.rounds(); round++) {
-            for (Subject subject : subjects) {
+            for (NameServerUnderTest subject : subjects) {
                 subject.keepAlive();
                 Duration time = Duration.ofSeconds(round == 0 ? options.warmUp() : options.seconds());
                 int number = round;
-                drive.run(subject, time, cost -> {
+                driver.run(subject, time, cost -> {
                     if (number > 0) {
                         record(
-                                work,
-                                subject.landscape().toString(),
+                                workload,
+                                subject.layout().toString(),
                                 subject.server().kind(),
                                 number,
                                 cost);
@@ -169,7 +170,7 @@ final class Contest {
         }
     }
 
-    private void record(String work, String size, Server.Kind kind, int round, Subject.Cost cost) {
+    private void record(String workload, String size, Server.Kind kind, int round, NameServerUnderTest.Cost cost) {
         double requests = cost.run().requests();
         Object[][] values = {
             {Measured.CPU, cost.spent().workNanos() / 1e3 / requests},
@@ -182,28 +183,28 @@ final class Contest {
             {Measured.MAXIMUM, cost.run().latency().getMaxValue() / 1e3}
         };
         for (Object[] value : values) {
-            add(work, size, kind, round, (String) value[0], (Double) value[1]);
+            add(workload, size, kind, round, (String) value[0], (Double) value[1]);
         }
     }
 
-    private void add(String work, String size, Server.Kind kind, int round, String metric, double value) {
-        journal.add(work, size, kind, round, metric, value);
+    private void add(String workload, String size, Server.Kind kind, int round, String metric, double value) {
+        collector.add(workload, size, kind, round, metric, value);
     }
 
     private Server start(Server.Kind kind) throws IOException {
         return Server.start(kind, options.launcher());
     }
 
-    /** The bare echo server, asked as the route queries are, and over as many connections as heartbeats come. */
-    void floor(List<Landscape> landscapes) throws IOException {
+    /** Measures the bare echo server with the connection counts of the route and heartbeat workloads. */
+    void floor(List<ClusterLayout> layouts) throws IOException {
         floor("echo-64x1", "-", 64);
-        for (Landscape landscape : landscapes) {
-            floor("echo-per-broker", landscape.toString(), landscape.brokers());
+        for (ClusterLayout layout : layouts) {
+            floor("echo-per-broker", layout.toString(), layout.brokers());
         }
     }
 
-    private void floor(String work, String size, int connections) throws IOException {
-        if (!options.works().contains(work)) {
+    private void floor(String workload, String size, int connections) throws IOException {
+        if (!options.workloads().contains(workload)) {
             return;
         }
         try (Server echo = start(Server.Kind.ECHO)) {
@@ -214,16 +215,16 @@ final class Contest {
                             generator.keepInFlight(1, Duration.ofSeconds(options.seconds()), new Traffics.Echoes());
                     if (round > 0) {
                         ProcessCost.Spent spent = ProcessCost.of(echo.pid()).since(before);
-                        record(work, size, Server.Kind.ECHO, round, new Subject.Cost(run, spent));
+                        record(workload, size, Server.Kind.ECHO, round, new NameServerUnderTest.Cost(run, spent));
                     }
                 }
             }
         }
     }
 
-    /** From nothing to the first answer. */
+    /** Measures the time from launch to the first response. */
     void starts() throws IOException {
-        if (!options.works().contains("start")) {
+        if (!options.workloads().contains("start")) {
             return;
         }
         for (int round = 1; round <= options.rounds(); round++) {
@@ -236,30 +237,31 @@ final class Contest {
         }
     }
 
-    /** Many idle connections. */
+    /** Measures many idle connections. */
     void idle() throws IOException {
-        if (!options.works().contains("idle")) {
+        if (!options.workloads().contains("idle")) {
             return;
         }
-        Landscape landscape = new Landscape(2, 100);
+        ClusterLayout layout = new ClusterLayout(2, 100);
         for (int round = 1; round <= options.rounds(); round++) {
             for (Server.Kind kind : options.servers()) {
-                try (Subject subject = new Subject(start(kind), landscape);
-                        IdleCrowd crowd = new IdleCrowd(subject.server().port())) {
-                    subject.query(8, 8, new Traffics.Routes(landscape, true), Duration.ofSeconds(2), cost -> {});
-                    idle(subject, crowd, round);
+                try (NameServerUnderTest subject = new NameServerUnderTest(start(kind), layout);
+                        IdleConnections idleConnections =
+                                new IdleConnections(subject.server().port())) {
+                    subject.query(8, 8, new Traffics.Routes(layout, true), Duration.ofSeconds(2), cost -> {});
+                    idle(subject, idleConnections, round);
                 }
             }
         }
     }
 
-    private void idle(Subject subject, IdleCrowd crowd, int round) throws IOException {
+    private void idle(NameServerUnderTest subject, IdleConnections idleConnections, int round) throws IOException {
         Server.Kind kind = subject.server().kind();
         long pid = subject.server().pid();
         long overflows = ProcessCost.acceptOverflows();
         long resident = ProcessCost.residentKib(pid);
         ProcessCost before = ProcessCost.of(pid);
-        long took = crowd.arrive(IDLE_CONNECTIONS);
+        long took = idleConnections.arrive(IDLE_CONNECTIONS);
         Server.pause(Duration.ofSeconds(2));
         ProcessCost accepted = ProcessCost.of(pid);
         double each = IDLE_CONNECTIONS;
@@ -273,19 +275,19 @@ final class Contest {
                 accepted.since(before).workNanos() / 1e3 / each);
         add("idle", "-", kind, round, Measured.ACCEPT_BYTES, (ProcessCost.residentKib(pid) - resident) * 1024.0 / each);
         add("idle", "-", kind, round, Measured.OVERFLOWS, (double) (ProcessCost.acceptOverflows() - overflows));
-        crowd.askOnEach(new Traffics.Routes(subject.landscape(), true));
-        double asked = ProcessCost.of(pid).since(accepted).workNanos() / 1e3 / each;
-        add("idle", "-", kind, round, Measured.FIRST_QUERY_CPU, asked);
+        idleConnections.queryOnEach(new Traffics.Routes(subject.layout(), true));
+        double queryCpu = ProcessCost.of(pid).since(accepted).workNanos() / 1e3 / each;
+        add("idle", "-", kind, round, Measured.FIRST_QUERY_CPU, queryCpu);
     }
 
-    /** From a change of a topic to thousands of clients that watch it. */
+    /** Measures the time from a topic change until thousands of watching clients have received it. */
     void watch() throws IOException {
-        if (!options.works().contains("watch")) {
+        if (!options.workloads().contains("watch")) {
             return;
         }
-        Landscape landscape = new Landscape(10, 1);
-        try (Subject subject = new Subject(start(Server.Kind.PHAROS), landscape);
-                Watchers watchers = new Watchers(subject.server().port(), WATCHERS, landscape.topic(0))) {
+        ClusterLayout layout = new ClusterLayout(10, 1);
+        try (NameServerUnderTest subject = new NameServerUnderTest(start(Server.Kind.PHAROS), layout);
+                Watchers watchers = new Watchers(subject.server().port(), WATCHERS, layout.topic(0))) {
             for (int round = 0; round <= options.rounds(); round++) {
                 int number = round;
                 subject.keepAlive();
@@ -298,64 +300,71 @@ final class Contest {
         }
     }
 
-    /** What it costs to ask silent brokers for signs of life. */
+    /** Measures the cost of liveness probes to idle brokers. */
     void probe() throws IOException {
-        if (!options.works().contains("probe")) {
+        if (!options.workloads().contains("probe")) {
             return;
         }
         probe("probe", Map.of(), true);
         probe("probe-off", Map.of("probeAfterMillis", "0"), false);
     }
 
-    private void probe(String work, Map<String, String> settings, boolean asks) throws IOException {
+    private void probe(String workload, Map<String, String> settings, boolean probing) throws IOException {
         Duration time = Duration.ofSeconds(options.seconds()).multipliedBy(PROBE_TIMES);
-        try (Subject subject =
-                new Subject(Server.start(Server.Kind.PHAROS, options.launcher(), settings), new Landscape(PROBED, 1))) {
-            // Until the questions come in their rhythm, and the server has warmed up.
+        try (NameServerUnderTest subject = new NameServerUnderTest(
+                Server.start(Server.Kind.PHAROS, options.launcher(), settings), new ClusterLayout(PROBED, 1))) {
+            // Wait until the probes arrive at a steady rate and the server has warmed up.
             long unused = subject.listen(Duration.ofSeconds(10 + options.warmUp()));
             for (int round = 1; round <= options.rounds(); round++) {
                 ProcessCost before = ProcessCost.of(subject.server().pid());
                 long start = System.nanoTime();
                 long probes = subject.listen(time);
                 double elapsed = System.nanoTime() - start;
-                double expected = asks ? PROBED * elapsed / PROBE_PERIOD_NANOS : 0;
+                double expected = probing ? PROBED * elapsed / PROBE_PERIOD_NANOS : 0;
                 if (probes < expected * 0.7 || probes > expected * 1.3) {
                     throw new IOException(probes + " probes came, about " + expected + " were expected");
                 }
                 double spent =
                         ProcessCost.of(subject.server().pid()).since(before).workNanos();
                 add(
-                        work,
+                        workload,
                         Integer.toString(PROBED),
                         Server.Kind.PHAROS,
                         round,
                         Measured.CORE_SHARE,
                         spent * 100 / elapsed);
-                add(work, Integer.toString(PROBED), Server.Kind.PHAROS, round, Measured.PROBES, probes * 1e9 / elapsed);
+                add(
+                        workload,
+                        Integer.toString(PROBED),
+                        Server.Kind.PHAROS,
+                        round,
+                        Measured.PROBES,
+                        probes * 1e9 / elapsed);
             }
         }
     }
 
-    /** Route queries with everything else going on, and with nothing else, in turns. */
-    void paired(Landscape landscape) throws IOException {
-        if (!options.works().contains("paired")) {
+    /** Alternates between route queries with and without background load. */
+    void paired(ClusterLayout layout) throws IOException {
+        if (!options.workloads().contains("paired")) {
             return;
         }
         int metrics = Server.freePort();
         Map<String, String> with = Map.of("metricsPort", Integer.toString(metrics));
-        Landscape watched = new Landscape(1, 1);
-        try (Subject busy = new Subject(Server.start(Server.Kind.PHAROS, options.launcher(), with), landscape);
-                Extras extras = new Extras(busy, metrics, watched.topic(0) + "-watched");
-                Subject bare =
-                        new Subject(Server.start(Server.Kind.PHAROS, options.launcher(), Extras.none()), landscape)) {
+        ClusterLayout watched = new ClusterLayout(1, 1);
+        try (NameServerUnderTest busy =
+                        new NameServerUnderTest(Server.start(Server.Kind.PHAROS, options.launcher(), with), layout);
+                BackgroundLoad background = new BackgroundLoad(busy, metrics, watched.topic(0) + "-watched");
+                NameServerUnderTest bare = new NameServerUnderTest(
+                        Server.start(Server.Kind.PHAROS, options.launcher(), BackgroundLoad.none()), layout)) {
             for (int round = 0; round <= 2 * options.rounds(); round++) {
                 boolean bareFirst = round % 2 == 0;
                 if (bareFirst) {
                     queries("paired-without", bare, round);
                 }
-                CompletableFuture<Void> running = extras.begin();
+                CompletableFuture<Void> running = background.begin();
                 queries("paired-with", busy, round);
-                extras.end(running);
+                background.end(running);
                 if (!bareFirst) {
                     queries("paired-without", bare, round);
                 }
@@ -363,52 +372,52 @@ final class Contest {
         }
     }
 
-    private void queries(String work, Subject subject, int round) throws IOException {
+    private void queries(String workload, NameServerUnderTest subject, int round) throws IOException {
         Duration time = Duration.ofSeconds(round == 0 ? options.warmUp() : options.seconds());
-        subject.query(8, 32, new Traffics.Routes(subject.landscape(), true), time, cost -> {
+        subject.query(8, 32, new Traffics.Routes(subject.layout(), true), time, cost -> {
             if (round > 0) {
-                record(work, subject.landscape().toString(), Server.Kind.PHAROS, round, cost);
+                record(workload, subject.layout().toString(), Server.Kind.PHAROS, round, cost);
             }
         });
     }
 
-    /** Memory after everything was registered and asked for, and after re-registrations have gone on for a while. */
-    void memory(Landscape landscape) throws IOException {
-        if (!options.works().contains("memory")) {
+    /** Measures memory after all topics are registered and queried, and again after a period of re-registrations. */
+    void memory(ClusterLayout layout) throws IOException {
+        if (!options.workloads().contains("memory")) {
             return;
         }
         for (Server.Kind kind : options.servers()) {
-            try (Subject subject = new Subject(start(kind), landscape);
+            try (NameServerUnderTest subject = new NameServerUnderTest(start(kind), layout);
                     Generator clients = new Generator(subject.server().port(), 8)) {
                 long pid = subject.server().pid();
-                clients.inTurns(Duration.ofMinutes(2), landscape.topics(), new Traffics.EveryTopic(landscape));
-                add("memory", landscape.toString(), kind, 1, Measured.RESIDENT, ProcessCost.residentKib(pid) / 1024.0);
+                clients.inTurns(Duration.ofMinutes(2), layout.topics(), new Traffics.EveryTopic(layout));
+                add("memory", layout.toString(), kind, 1, Measured.RESIDENT, ProcessCost.residentKib(pid) / 1024.0);
                 long end = System.nanoTime()
                         + Duration.ofSeconds(options.steadySeconds()).toNanos();
                 while (System.nanoTime() < end) {
                     subject.reregister();
                     subject.changeAtOnce();
-                    clients.inTurns(Duration.ofSeconds(10), 1000, new Traffics.EveryTopic(landscape));
+                    clients.inTurns(Duration.ofSeconds(10), 1000, new Traffics.EveryTopic(layout));
                     Server.pause(Duration.ofMillis(500));
                 }
                 double later = ProcessCost.residentKib(pid) / 1024.0;
-                add("memory", landscape.toString(), kind, 1, Measured.RESIDENT_LATER, later);
+                add("memory", layout.toString(), kind, 1, Measured.RESIDENT_LATER, later);
             }
         }
     }
 
     /** Route latency at a fixed rate while every broker re-registers with a change each second. */
-    void storm(Landscape landscape) throws IOException {
-        if (!options.works().contains("storm")) {
+    void storm(ClusterLayout layout) throws IOException {
+        if (!options.workloads().contains("storm")) {
             return;
         }
-        List<Subject> subjects = new ArrayList<>();
+        List<NameServerUnderTest> subjects = new ArrayList<>();
         try {
             for (Server.Kind kind : options.servers()) {
-                subjects.add(new Subject(start(kind), landscape));
+                subjects.add(new NameServerUnderTest(start(kind), layout));
             }
             for (int round = 0; round <= options.rounds(); round++) {
-                for (Subject subject : subjects) {
+                for (NameServerUnderTest subject : subjects) {
                     subject.keepAlive();
                     storm(subject, round);
                 }
@@ -418,14 +427,14 @@ final class Contest {
         }
     }
 
-    private void storm(Subject subject, int round) throws IOException {
+    private void storm(NameServerUnderTest subject, int round) throws IOException {
         Duration time = Duration.ofSeconds(3L * (round == 0 ? options.warmUp() : options.seconds()));
-        String size = subject.landscape().toString();
+        String size = subject.layout().toString();
         Server.Kind kind = subject.server().kind();
         ExecutorService registering = Executors.newSingleThreadExecutor();
         try (Generator clients = new Generator(subject.server().port(), 16)) {
             Future<Integer> rounds = registering.submit(() -> reregisterEachSecond(subject, time));
-            Traffics.Routes traffic = new Traffics.Routes(subject.landscape(), false);
+            Traffics.Routes traffic = new Traffics.Routes(subject.layout(), false);
             subject.measure(() -> clients.atRate(2000, time, traffic), cost -> {
                 if (round > 0) {
                     record("storm", size, kind, round, cost);
@@ -442,7 +451,7 @@ final class Contest {
         }
     }
 
-    private static int reregisterEachSecond(Subject subject, Duration time) throws IOException {
+    private static int reregisterEachSecond(NameServerUnderTest subject, Duration time) throws IOException {
         long start = System.nanoTime();
         int done = 0;
         while (System.nanoTime() - start < time.toNanos()) {

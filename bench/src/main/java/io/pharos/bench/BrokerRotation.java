@@ -5,23 +5,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One broker of each kind, which do the same work in turns; who has no turn stands still. */
-final class Turns implements AutoCloseable {
-    /** Of a core, that the compiler may still take when the timed rounds begin. */
+/** One broker of each kind. They run the same workload in turn, and the waiting ones are suspended. */
+final class BrokerRotation implements AutoCloseable {
+    /** The share of a core that the JIT compiler may still use when the timed rounds begin. */
     private static final double COMPILING = 0.05;
 
-    private static final int MOST_WARM_UPS = 4;
+    private static final int MAX_WARM_UPS = 4;
 
-    private final Contest.Options options;
+    private final NameServerSuite.Options options;
     private final List<Broker> brokers = new ArrayList<>();
 
-    /** Work that a broker does in one run; round 0 is a warm-up, which is not recorded. */
-    interface Work {
+    /** One run of a workload on one broker. Round 0 is a warm-up and is not recorded. */
+    interface Workload {
         Broker.Cost run(Broker broker, Duration time, int round) throws IOException;
     }
 
-    /** Starts them. */
-    Turns(Contest.Options options, boolean syncFlush) throws IOException {
+    /** Starts the brokers. */
+    BrokerRotation(NameServerSuite.Options options, boolean syncFlush) throws IOException {
         this.options = options;
         try {
             for (Server.Kind kind : options.servers()) {
@@ -35,29 +35,29 @@ final class Turns implements AutoCloseable {
         }
     }
 
-    /** Does some work in all rounds, if it is wanted. */
-    void take(String work, Work drive) throws IOException {
-        if (!options.works().contains(work)) {
+    /** Runs all rounds of a workload if it is selected. */
+    void run(String workload, Workload driver) throws IOException {
+        if (!options.workloads().contains(workload)) {
             return;
         }
         for (Broker broker : brokers) {
             double compiling = 1;
-            for (int run = 0; run < MOST_WARM_UPS && compiling > COMPILING; run++) {
-                Broker.Cost cost = turn(broker, drive, options.warmUp(), 0);
+            for (int run = 0; run < MAX_WARM_UPS && compiling > COMPILING; run++) {
+                Broker.Cost cost = turn(broker, driver, options.warmUp(), 0);
                 compiling = (double) cost.spent().compilerNanos() / cost.run().elapsedNanos();
             }
         }
         for (int round = 1; round <= options.rounds(); round++) {
             for (Broker broker : brokers) {
-                Broker.Cost unused = turn(broker, drive, options.seconds(), round);
+                Broker.Cost unused = turn(broker, driver, options.seconds(), round);
             }
         }
     }
 
-    private static Broker.Cost turn(Broker broker, Work drive, int seconds, int round) throws IOException {
+    private static Broker.Cost turn(Broker broker, Workload driver, int seconds, int round) throws IOException {
         broker.server().freeze(false);
-        Broker.Cost cost = drive.run(broker, Duration.ofSeconds(seconds), round);
-        // Who sent more would leave the next one a busier disk.
+        Broker.Cost cost = driver.run(broker, Duration.ofSeconds(seconds), round);
+        // Otherwise a faster broker would leave the next one a busier disk.
         broker.server().settle();
         broker.server().freeze(true);
         return cost;

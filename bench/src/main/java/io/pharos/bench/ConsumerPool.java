@@ -9,23 +9,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** Consumers in groups of ten, over a connection each, and what they are told of each other. Owned by one thread. */
-final class Crowd implements AutoCloseable {
+/**
+ * Consumers in groups of ten, each with its own connection, that record their rebalance notifications. Owned by one
+ * thread.
+ */
+final class ConsumerPool implements AutoCloseable {
     private static final int MEMBERS = 10;
     private static final int PER_ADDRESS = 250;
     private static final int NOTICE = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** After so long without a notice, none is expected any more. */
+    /** After this time without a notification, no more are expected. */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
-    /** What is told of a crowd that was there before is over by then. */
+    /** Lets the notifications about the consumers of the previous run finish. */
     private static final Duration REST = Duration.ofSeconds(1);
 
-    /** In which a member should hear of others once: 200 ms, but for what two notices may differ in on their way. */
+    /** A member should get at most one notification in this window: 200 ms minus an allowance for jitter. */
     private static final Duration WINDOW = Duration.ofMillis(190);
 
-    /** Between two that leave. */
+    /** The interval between two disconnects. */
     private static final Duration PACE = Duration.ofMillis(5);
 
     private final Selector selector = Selector.open();
@@ -36,40 +39,40 @@ final class Crowd implements AutoCloseable {
     private final Histogram latency = new Histogram(Duration.ofMinutes(2).toNanos(), 3);
     private final long[] sentNanos;
     private long notices;
-    private long answers;
+    private long responses;
     private long lastNanos;
 
-    /** When the last of a group left; 0 while nobody is to be told of it. */
+    /** For each group, the time of the last disconnect; 0 while no notification is expected. */
     private final long[] leftNanos;
 
-    /** Of which of these times a member has heard. */
-    private final long[] heardOf;
+    /** For each member, the time of the last disconnect that it was notified of. */
+    private final long[] notifiedOf;
 
     /**
-     * All have come.
+     * The result of joining all consumers.
      *
-     * @param nanos from the first heartbeat until nobody was told anything any more
-     * @param notices in all
-     * @param most notices that any of them got within {@link #WINDOW}
-     * @param untold members that were told of nobody though others came after them
+     * @param nanos the time from the first heartbeat to the last notification
+     * @param notices the total number of notifications
+     * @param max the maximum number of notifications to one member within {@link #WINDOW}
+     * @param unnotified the members that got no notification although others joined after them
      */
-    record Joined(long nanos, long notices, long most, long untold) {}
+    record Joined(long nanos, long notices, long max, long unnotified) {}
 
     /**
-     * Some have left.
+     * The result of disconnecting some consumers.
      *
-     * @param latency from each close to each remaining member's being told, in nanoseconds
-     * @param missing notices that never came
+     * @param latency the time from each close to the notification of each remaining member, in nanoseconds
+     * @param missing the notifications that never arrived
      */
     record Left(Histogram latency, long missing) {}
 
-    /** Connects all; none says who it is. */
-    Crowd(int port, int groups, String topic) throws IOException {
+    /** Connects all consumers without sending a heartbeat. */
+    ConsumerPool(int port, int groups, String topic) throws IOException {
         this.groups = groups;
         int size = groups * MEMBERS;
         sentNanos = new long[size];
         leftNanos = new long[groups];
-        heardOf = new long[size];
+        notifiedOf = new long[size];
         String run = Long.toString(System.nanoTime(), Character.MAX_RADIX);
         for (int i = 0; i < size; i++) {
             noticesOf.add(new ArrayList<>());
@@ -84,7 +87,7 @@ final class Crowd implements AutoCloseable {
                 open[0] += key.isConnectable() && ((Link) key.attachment()).finishConnect() ? 1 : 0;
             }
             selector.selectedKeys().clear();
-            checkPatience(start);
+            checkTimeout(start);
         }
     }
 
@@ -102,50 +105,50 @@ final class Crowd implements AutoCloseable {
         for (Link link : links) {
             beat(link);
         }
-        while (answers < links.size() || System.nanoTime() - lastNanos < QUIET.toNanos()) {
+        while (responses < links.size() || System.nanoTime() - lastNanos < QUIET.toNanos()) {
             turn();
-            checkPatience(start);
+            checkTimeout(start);
         }
-        long untold = 0;
+        long unnotified = 0;
         for (int group = 0; group < groups; group++) {
-            int silent = 0;
+            int withoutNotice = 0;
             for (int i = group; i < links.size(); i += groups) {
-                silent += noticesOf.get(i).isEmpty() ? 1 : 0;
+                withoutNotice += noticesOf.get(i).isEmpty() ? 1 : 0;
             }
-            // The last to come had nobody to hear of.
-            untold += Math.max(0, silent - 1);
+            // The last member to join needs no notification.
+            unnotified += Math.max(0, withoutNotice - 1);
         }
-        long most = noticesOf.stream().mapToInt(Crowd::mostInWindow).max().orElse(0);
-        return new Joined(lastNanos - start, notices, most, untold);
+        long max = noticesOf.stream().mapToInt(ConsumerPool::maxInWindow).max().orElse(0);
+        return new Joined(lastNanos - start, notices, max, unnotified);
     }
 
-    private static int mostInWindow(List<Long> times) {
-        int most = 0;
+    private static int maxInWindow(List<Long> times) {
+        int max = 0;
         for (int first = 0, last = 0; last < times.size(); last++) {
             while (times.get(last) - times.get(first) >= WINDOW.toNanos()) {
                 first++;
             }
-            most = Math.max(most, last - first + 1);
+            max = Math.max(max, last - first + 1);
         }
-        return most;
+        return max;
     }
 
-    /** All go on saying that they are there, one after the other. */
+    /** Sends heartbeats from all consumers in turn. */
     Generator.Run beat(int perSecond, Duration time) throws IOException {
         latency.reset();
-        answers = 0;
+        responses = 0;
         long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long start = System.nanoTime();
         long total = perSecond * time.toSeconds();
         long interval = 1_000_000_000L / perSecond;
         long sent = 0;
-        while (answers < total) {
+        while (responses < total) {
             while (sent < total && start + sent * interval <= System.nanoTime()) {
                 beat(links.get((int) (sent % links.size())));
                 sent++;
             }
             turn();
-            checkPatience(start + time.toNanos());
+            checkTimeout(start + time.toNanos());
         }
         long used = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpu;
         return new Generator.Run(total, System.nanoTime() - start, used, latency.copy());
@@ -183,34 +186,34 @@ final class Crowd implements AutoCloseable {
         for (SelectionKey key : selector.selectedKeys()) {
             Link link = (Link) key.attachment();
             if (key.isReadable()) {
-                link.receive(this::answered);
+                link.receive(this::onFrame);
             }
             link.flush();
         }
         selector.selectedKeys().clear();
     }
 
-    private void answered(Link link, int code, int opaque, byte[] bytes, int bodyAt, int length) throws IOException {
+    private void onFrame(Link link, int code, int opaque, byte[] bytes, int bodyAt, int length) throws IOException {
         long now = System.nanoTime();
         lastNanos = now;
         if (code == NOTICE) {
             notices++;
             noticesOf.get(link.index()).add(now);
             long left = leftNanos[link.index() % groups];
-            if (left != heardOf[link.index()]) {
-                heardOf[link.index()] = left;
+            if (left != notifiedOf[link.index()]) {
+                notifiedOf[link.index()] = left;
                 latency.recordValue(now - left);
             }
         } else if (code == 0) {
-            answers++;
+            responses++;
             latency.recordValue(now - sentNanos[link.index()]);
         } else {
             throw new IOException("a consumer was sent code " + code);
         }
     }
 
-    private void checkPatience(long since) throws IOException {
-        if (System.nanoTime() - since > PATIENCE.toNanos()) {
+    private void checkTimeout(long since) throws IOException {
+        if (System.nanoTime() - since > TIMEOUT.toNanos()) {
             throw new IOException("some of " + links.size() + " consumers were not served in time");
         }
     }

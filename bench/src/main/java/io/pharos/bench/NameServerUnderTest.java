@@ -6,20 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A running server with a landscape registered over one connection per broker. Owned by one thread. */
-final class Subject implements AutoCloseable {
+/** A running name server with a cluster layout registered over one connection per broker. Owned by one thread. */
+final class NameServerUnderTest implements AutoCloseable {
     private final Server server;
-    private final Landscape landscape;
+    private final ClusterLayout layout;
     private final List<PlainBody> bodies = new ArrayList<>();
     private final Generator brokers;
 
-    Subject(Server server, Landscape landscape) throws IOException {
+    NameServerUnderTest(Server server, ClusterLayout layout) throws IOException {
         this.server = server;
-        this.landscape = landscape;
-        for (int i = 0; i < landscape.brokers(); i++) {
-            bodies.add(new PlainBody(landscape, i));
+        this.layout = layout;
+        for (int i = 0; i < layout.brokers(); i++) {
+            bodies.add(new PlainBody(layout, i));
         }
-        brokers = new Generator(server.port(), landscape.brokers());
+        brokers = new Generator(server.port(), layout.brokers());
         reregister();
     }
 
@@ -27,18 +27,18 @@ final class Subject implements AutoCloseable {
         return server;
     }
 
-    Landscape landscape() {
-        return landscape;
+    ClusterLayout layout() {
+        return layout;
     }
 
     /** Each broker registers once, with nothing changed. */
     void reregister() throws IOException {
-        brokers.inTurns(Duration.ofMinutes(1), landscape.brokers(), registrations(Traffics.Sequence.SAME_TOPICS));
+        brokers.inTurns(Duration.ofMinutes(1), layout.brokers(), registrations(Traffics.Sequence.SAME_TOPICS));
     }
 
     /** Keeps connections and registrations alive while the other server has its turn. */
     void keepAlive() throws IOException {
-        brokers.inTurns(Duration.ofMinutes(1), landscape.brokers(), new Traffics.Heartbeats(landscape));
+        brokers.inTurns(Duration.ofMinutes(1), layout.brokers(), new Traffics.Heartbeats(layout));
     }
 
     /** All brokers register once, all at the same time, with one topic changed. */
@@ -51,13 +51,13 @@ final class Subject implements AutoCloseable {
         brokers.inTurns(Duration.ofSeconds(10), 1, registrations(Traffics.Sequence.ONE_CHANGED));
     }
 
-    /** The brokers say nothing for a time but answers to questions for signs of life. Gives how many there were. */
+    /** The brokers only respond to liveness probes for the given time. Returns the number of probes. */
     long listen(Duration time) throws IOException {
         return brokers.listen(time);
     }
 
     private Traffics.Registrations registrations(Traffics.Sequence sequence) {
-        return new Traffics.Registrations(landscape, bodies, sequence);
+        return new Traffics.Registrations(layout, bodies, sequence);
     }
 
     /** Measures registrations of one kind, one in flight, from each broker in turn. */
@@ -65,14 +65,14 @@ final class Subject implements AutoCloseable {
         Traffics.Registrations traffic = registrations(sequence);
         measure(() -> brokers.inTurns(time, Long.MAX_VALUE, traffic), result);
         if (sequence == Traffics.Sequence.ONE_CHANGED) {
-            // What was answered must also have been done.
-            brokers.inTurns(Duration.ofSeconds(10), 1, new Traffics.QueuesOf(landscape, bodies, traffic.lastTopic()));
+            // The acknowledged changes must also be visible in the route.
+            brokers.inTurns(Duration.ofSeconds(10), 1, new Traffics.QueuesOf(layout, bodies, traffic.lastTopic()));
         }
     }
 
     /** Measures heartbeats, one in flight per broker. */
     void heartbeat(Duration time, Consumer<Cost> result) throws IOException {
-        measure(() -> brokers.keepInFlight(1, time, new Traffics.Heartbeats(landscape)), result);
+        measure(() -> brokers.keepInFlight(1, time, new Traffics.Heartbeats(layout)), result);
     }
 
     /** Measures traffic over connections of its own. */
@@ -83,17 +83,17 @@ final class Subject implements AutoCloseable {
         }
     }
 
-    /** What one run cost the server. */
+    /** The server's resource usage in one run. */
     record Cost(Generator.Run run, ProcessCost.Spent spent) {}
 
-    /** Something that drives the server. */
-    interface Drive {
+    /** A load that drives the server. */
+    interface Driver {
         Generator.Run run() throws IOException;
     }
 
-    void measure(Drive drive, Consumer<Cost> result) throws IOException {
+    void measure(Driver driver, Consumer<Cost> result) throws IOException {
         ProcessCost before = ProcessCost.of(server.pid());
-        Generator.Run run = drive.run();
+        Generator.Run run = driver.run();
         result.accept(new Cost(run, ProcessCost.of(server.pid()).since(before)));
     }
 

@@ -18,7 +18,7 @@ import java.util.zip.DeflaterOutputStream;
  * @param topics number of topics
  * @param brokersPerTopic number of brokers that have each topic
  */
-record Landscape(int brokers, int topics, int brokersPerTopic) {
+record ClusterLayout(int brokers, int topics, int brokersPerTopic) {
     private static final String TOPIC_LINE = " 8 8 6 SINGLE_TAG {}";
     private static final String CLUSTER = "prod-cluster";
     private static final List<String> DOMAINS =
@@ -27,15 +27,15 @@ record Landscape(int brokers, int topics, int brokersPerTopic) {
             List.of("created", "paid", "cancelled-delay", "refund-requested", "shipped", "status-changed");
 
     /** Every broker has all topics. */
-    Landscape(int brokers, int topics) {
+    ClusterLayout(int brokers, int topics) {
         this(brokers, topics, brokers);
     }
 
     /** Parses {@code 32x10000}, or {@code 32x40000x8} for 8 brokers per topic. */
-    static Landscape parse(String text) {
+    static ClusterLayout parse(String text) {
         String[] parts = text.split("x", 3);
         int brokers = Integer.parseInt(parts[0]);
-        return new Landscape(
+        return new ClusterLayout(
                 brokers, Integer.parseInt(parts[1]), parts.length == 3 ? Integer.parseInt(parts[2]) : brokers);
     }
 
@@ -58,7 +58,7 @@ record Landscape(int brokers, int topics, int brokersPerTopic) {
         return "broker-prod-" + index;
     }
 
-    /** What a stock broker has besides. */
+    /** The system topics of an Apache RocketMQ broker. */
     List<String> ownTopics(int broker) {
         return List.of(
                 "SELF_TEST_TOPIC",
@@ -80,7 +80,7 @@ record Landscape(int brokers, int topics, int brokersPerTopic) {
         return Frame.of(105, "\"topic\":\"" + topic(topic) + "\"", new byte[0]);
     }
 
-    /** A route query by who has an answer already. */
+    /** A route query from a client that already has a revision. */
     Frame poll(int topic, String revision) {
         return Frame.of(105, "\"revision\":\"" + revision + "\",\"topic\":\"" + topic(topic) + "\"", new byte[0]);
     }
