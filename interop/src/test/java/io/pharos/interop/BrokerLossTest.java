@@ -20,12 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Brokers are killed and frozen, and name servers restarted, while routes are asked for. */
+/** Kills and freezes brokers, and restarts name servers, while routes are queried. */
 @Tag(Tags.INTEGRATION)
 class BrokerLossTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
     private static final int DEADLINE_SECONDS = 5;
-    /** Within how many seconds a restored broker must come back; brokers here register every ten seconds. */
+    /** The seconds within which a restored broker must register. These brokers register every ten seconds. */
     private static final int RESTORED_SECONDS = 15;
 
     private static final Lab LAB = new Lab(BrokerLossTest.class);
@@ -48,7 +48,7 @@ class BrokerLossTest {
     }
 
     @BeforeEach
-    void everybodyIsThere() {
+    void awaitAllBrokers() {
         for (Broker broker : new Broker[] {MASTER, SLAVE, SINGLE}) {
             broker.awaitRegistered(OURS, THEIRS);
         }
@@ -62,12 +62,12 @@ class BrokerLossTest {
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> OURS.route("single").code() == Requests.TOPIC_NOT_EXIST);
         await("the cause").until(() -> removals("single", "connection closed") > before);
-        assertThat(OURS.ask(Requests.CLUSTER_INFO, Map.of()).body()).doesNotContain("single");
+        assertThat(OURS.call(Requests.CLUSTER_INFO, Map.of()).body()).doesNotContain("single");
         SINGLE.restart();
     }
 
     @Test
-    void aFrozenMasterLeavesAtItsDeadlineItsSlaveActsAndItComesBack() {
+    void frozenMasterIsEvictedAtItsDeadlineItsSlaveActsAndItReturns() {
         long before = removals("group", "silent");
         MASTER.child().freeze();
         try {
@@ -82,9 +82,9 @@ class BrokerLossTest {
                             .isEqualTo(THEIRS.route("group").canonicalBody()));
             await("the same members")
                     .untilAsserted(() -> assertThat(
-                                    OURS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody())
+                                    OURS.call(Requests.CLUSTER_INFO, Map.of()).canonicalBody())
                             .isEqualTo(
-                                    THEIRS.ask(Requests.CLUSTER_INFO, Map.of()).canonicalBody()));
+                                    THEIRS.call(Requests.CLUSTER_INFO, Map.of()).canonicalBody()));
         } finally {
             MASTER.child().thaw();
         }
@@ -97,22 +97,22 @@ class BrokerLossTest {
     }
 
     @Test
-    void aRestartedNameServerNeverSaysThatATopicDoesNotExist() {
-        awaitCopy();
+    void restartedNameServerNeverReportsAnExistingTopicAsMissing() {
+        awaitSnapshot();
         try (RouteWatch watch = new RouteWatch(OURS.port(), Map.of("group", "group", "single", "single"))) {
-            await("answers").atMost(REGISTERED).until(() -> watch.answers() > 10);
+            await("answers").atMost(REGISTERED).until(() -> watch.responses() > 10);
             OURS.child().kill();
             OURS.restart();
-            long answers = watch.answers();
-            await("answers after the restart").atMost(REGISTERED).until(() -> watch.answers() > answers + 100);
-            everybodyIsThere();
+            long responses = watch.responses();
+            await("answers after the restart").atMost(REGISTERED).until(() -> watch.responses() > responses + 100);
+            awaitAllBrokers();
             assertThat(watch.wrong()).isEmpty();
         }
     }
 
     @Test
     void aRestoredBrokerThatStaysAwayIsDroppedAtItsDeadline() {
-        awaitCopy();
+        awaitSnapshot();
         OURS.child().kill();
         SINGLE.child().kill();
         OURS.restart();
@@ -124,16 +124,18 @@ class BrokerLossTest {
         SINGLE.restart();
     }
 
-    /** The copy is written in the background. One from during a registration has the broker, but not all its topics. */
-    private static void awaitCopy() {
+    /**
+     * The snapshot is written in the background. One taken during a registration may lack some of the broker's topics.
+     */
+    private static void awaitSnapshot() {
         await("the copy of the routes on disk").ignoreExceptions().untilAsserted(() -> {
-            String newest = Files.readString(newestCopy());
+            String newest = Files.readString(newestSnapshot());
             assertThat(newest).contains(MASTER.address(), SLAVE.address(), SINGLE.address());
             assertThat(newest).contains("\"group\":[[", "\"single\":[[");
         });
     }
 
-    private static Path newestCopy() {
+    private static Path newestSnapshot() {
         return OURS.child()
                 .files()
                 .filter(file -> file.toString().matches(".*/routes\\.gen-\\d+"))

@@ -3,13 +3,13 @@ package io.pharos.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.interop.peer.ApacheConsumer;
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.StockConsumer;
-import io.pharos.interop.peer.StockProducer;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.time.Duration;
@@ -26,11 +26,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The original's clients work through two name servers of which one is away. */
+/** Apache RocketMQ's clients keep working when one of two name servers is down. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class FailoverTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final int TOPICS = 10;
     private static final int PER_TOPIC_AND_ROUND = 10;
@@ -54,11 +54,11 @@ class FailoverTest {
         newer.awaitRegistered(first, second);
         older.awaitRegistered(first, second);
         List<String> topics = createTopics(first);
-        StockConsumer consumer = LAB.consumer(both, "readers", topics);
-        StockProducer producer = LAB.producer(both, "writers");
+        ApacheConsumer consumer = LAB.consumer(both, "readers", topics);
+        ApacheProducer producer = LAB.producer(both, "writers");
 
         AtomicInteger sent = new AtomicInteger();
-        // A stock producer fails a first send when the name server that it has chosen for the topic's route is gone.
+        // An Apache RocketMQ producer fails its first send if the name server that it chose for the route is down.
         sendRound(producer, topics, sent);
         ExecutorService sender = Executors.newSingleThreadExecutor();
         AtomicBoolean restarted = new AtomicBoolean();
@@ -73,15 +73,15 @@ class FailoverTest {
             server.child().kill();
             int before = sent.get();
             await("sends while a name server is away")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> sent.get() > before + PER_ROUND || sending.isDone());
             server.restart();
         }
         restarted.set(true);
-        sending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        sending.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         sender.shutdown();
 
-        await("all messages").atMost(PATIENCE).until(() -> consumer.seen() == sent.get());
+        await("all messages").atMost(TIMEOUT).until(() -> consumer.seen() == sent.get());
     }
 
     private static List<String> createTopics(NameServer server) {
@@ -95,9 +95,9 @@ class FailoverTest {
     }
 
     /** Sends some messages to each topic. All messages have different numbers. */
-    private static void sendRound(StockProducer producer, List<String> topics, AtomicInteger sent) {
+    private static void sendRound(ApacheProducer producer, List<String> topics, AtomicInteger sent) {
         for (String topic : topics) {
-            StockProducer.Sent run = producer.send(topic, sent.get(), PER_TOPIC_AND_ROUND);
+            ApacheProducer.Sent run = producer.send(topic, sent.get(), PER_TOPIC_AND_ROUND);
             assertThat(run.failure()).as("first failure on %s", topic).isEmpty();
             assertThat(run.stored()).isEqualTo(PER_TOPIC_AND_ROUND);
             sent.addAndGet(run.stored());

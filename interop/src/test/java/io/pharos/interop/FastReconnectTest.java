@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawBroker;
 import io.pharos.interop.peer.RawConnection;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
 import io.pharos.suite.internal.Tags;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A broker whose connections come and go quickly: the end of an old one says nothing about the new one. */
+/** A broker reconnects quickly. The close of an old connection must not affect the new registration. */
 @Tag(Tags.INTEGRATION)
 class FastReconnectTest {
     private static final int TIMES = 500;
@@ -43,8 +43,8 @@ class FastReconnectTest {
                 held.close();
                 held = next;
             }
-            long before = watch.answers();
-            await("more answers").until(() -> watch.answers() > before + 20);
+            long before = watch.responses();
+            await("more answers").until(() -> watch.responses() > before + 20);
             assertThat(watch.wrong()).isEmpty();
         } finally {
             held.close();
@@ -58,7 +58,7 @@ class FastReconnectTest {
         try (RawConnection reader = new RawConnection(SERVER.port())) {
             for (int i = 0; i < TIMES; i++) {
                 assertThat(broker.register(connection).code()).isZero();
-                RawAnswer route = reader.call(Requests.ROUTE, Map.of("topic", "Hopped"));
+                RawResponse route = reader.call(Requests.ROUTE, Map.of("topic", "Hopped"));
                 assertThat(route.code()).as("after registration %d", i).isZero();
                 connection.close();
                 connection = new RawConnection(SERVER.port());
@@ -69,7 +69,7 @@ class FastReconnectTest {
     }
 
     @Test
-    void aLateFarewellOverAnOldConnectionKeepsTheFreshRegistration() throws IOException {
+    void lateUnregistrationOverAnOldConnectionKeepsTheNewRegistration() throws IOException {
         RawBroker broker = new RawBroker("returner", "127.0.0.1:19107", List.of("Returned", "Other"));
         Map<String, String> fields = broker.fields();
         try (RawConnection old = new RawConnection(SERVER.port());

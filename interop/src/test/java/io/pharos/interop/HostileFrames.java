@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.zip.DeflaterOutputStream;
 
-/** Bytes that no well-behaved peer sends, of every kind, in turn. Each kind varies with a seed. */
+/** Many kinds of malformed or malicious frames. Each kind varies with a seed. */
 final class HostileFrames {
     private static final int BOMB_BYTES = 64 << 20;
     private static final byte[] NOTHING = new byte[0];
@@ -84,7 +84,7 @@ final class HostileFrames {
             HostileFrames::proxyTwo,
             random -> "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8)));
 
-    /** With more kinds. */
+    /** Adds further kinds. */
     HostileFrames(List<Function<Random, byte[]>> more) {
         kinds.addAll(more);
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ten thousand hostile frames from two hundred connections while a normal client's queries go on. */
+/** Sends ten thousand hostile frames from two hundred connections while a normal client keeps querying. */
 @Tag(Tags.INTEGRATION)
 class HostileFramesTest {
     private static final int CONNECTIONS = 200;
@@ -38,13 +38,15 @@ class HostileFramesTest {
     private static final int MAX_OFFSET = 30;
     private static final int SEND = 310;
 
-    /** Each makes some thousand connections, and the system has 28,000 ports for those of the last minute. */
-    private static final int MOST_ATTACKS = 2;
+    /**
+     * Each attack opens thousands of connections, and the system has only 28,000 ports for those of the last minute.
+     */
+    private static final int MAX_ATTACKS = 2;
 
     private static final int REPLY_MILLIS = 20;
     private static final long SLACK_BYTES = 8L << 20;
 
-    /** In the short form: group, topic, its template, queues and the rest of what must be said. */
+    /** A send header in the short form: group, topic, default topic, queue count and the other mandatory fields. */
     private static final Map<String, String> MESSAGE = Map.of(
             "a",
             "normal",
@@ -78,7 +80,7 @@ class HostileFramesTest {
     }
 
     @Test
-    void normalQueriesGoOnAndMemoryReturnsToWhereItWas() throws Exception {
+    void normalQueriesContinueAndMemoryIsReleased() throws Exception {
         HostileFrames frames = new HostileFrames(List.of());
         RawBroker normal = new RawBroker("normal", "127.0.0.1:19201", List.of("Normal", "Other"));
         try (RawConnection broker = registered(normal);
@@ -88,21 +90,21 @@ class HostileFramesTest {
             long heapBefore = SERVER.child().heapAfterCollection();
             int threadsBefore = SERVER.child().threads();
             int descriptorsBefore = SERVER.child().descriptors();
-            long answersBefore = watch.answers();
+            long responsesBefore = watch.responses();
 
             int attacks = 0;
             int sent = 0;
-            while (attacks == 0 || (attacks < MOST_ATTACKS && watch.answers() < answersBefore + QUERIES)) {
+            while (attacks == 0 || (attacks < MAX_ATTACKS && watch.responses() < responsesBefore + QUERIES)) {
                 sent += attack(SERVER.port(), frames, FRAMES_EACH);
                 attacks++;
             }
             flood();
 
             assertThat(sent).isEqualTo(attacks * CONNECTIONS * FRAMES_EACH);
-            assertThat(watch.answers()).as("answers under attack").isGreaterThan(answersBefore);
+            assertThat(watch.responses()).as("answers under attack").isGreaterThan(responsesBefore);
             await("enough queries")
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> watch.answers() >= answersBefore + QUERIES);
+                    .until(() -> watch.responses() >= responsesBefore + QUERIES);
             assertThat(watch.interruptions()).as("queries not answered").isZero();
             assertThat(watch.wrong()).isEmpty();
             assertThat(SERVER.child().isAlive()).isTrue();
@@ -120,7 +122,7 @@ class HostileFramesTest {
     }
 
     @Test
-    void aBrokerLivesThroughEachOfThem() throws Exception {
+    void brokerSurvivesEveryKindOfHostileFrame() throws Exception {
         Broker broker = LAB.broker(
                         BrokerSpec.master("attacked", SERVER.address()).as(Broker.Kind.PHAROS))
                 .awaitRegistered(SERVER);
@@ -164,7 +166,7 @@ class HostileFramesTest {
         }
     }
 
-    /** One connection after another, each used until the server ends it or the attacker feels like it. */
+    /** Uses one connection after another, each until the server closes it or a random choice replaces it. */
     private static final class Attacker {
         private final int port;
         private final int seed;
@@ -197,7 +199,7 @@ class HostileFramesTest {
             return socket;
         }
 
-        /** Sends the bytes, reads what comes back for a moment, and says whether the connection is still there. */
+        /** Sends the bytes, briefly reads any response, and returns whether the connection is still open. */
         private static boolean throwAt(Socket socket, byte[] bytes) {
             try {
                 socket.getOutputStream().write(bytes);

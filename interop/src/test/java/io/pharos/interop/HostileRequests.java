@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Requests of a broker's clients in which a field or the body is nothing that a client would send. */
+/** Broker requests with an invalid field or body. */
 final class HostileRequests {
     private static final int SEND = 10;
     private static final int PULL = 11;
@@ -73,7 +73,7 @@ final class HostileRequests {
             Map.entry("properties", "TAGS\u0001t\u0002"),
             Map.entry("reconsumeTimes", "0"));
 
-    private static final Map<String, String> WISH = Map.of(
+    private static final Map<String, String> PULL_FIELDS = Map.of(
             "consumerGroup", "hostile",
             "topic", "Hostile",
             "queueId", "0",
@@ -97,7 +97,7 @@ final class HostileRequests {
             random -> garbled(SEND_BATCH, MESSAGE, noise(random), random),
             random -> request(SEND_BATCH, with(MESSAGE, "m", "true"), noise(random)),
             random -> request(SEND_BATCH, with(MESSAGE, "m", "true"), new byte[] {0x7f, -1, -1, -1, 0, 0, 0, 0}),
-            random -> garbled(PULL, WISH, new byte[0], random),
+            random -> garbled(PULL, PULL_FIELDS, new byte[0], random),
             random -> garbled(COMMIT, PROGRESS, new byte[0], random),
             random -> garbled(SEND_BACK, FAILURE, noise(random), random),
             random -> request(HEARTBEAT, Map.of(), noise(random)),

@@ -3,14 +3,14 @@ package io.pharos.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.interop.peer.ApacheConsumer;
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Printed;
-import io.pharos.interop.peer.StockConsumer;
-import io.pharos.interop.peer.StockProducer;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The original's command line cannot tell which name server it talks to. */
+/** {@code mqadmin} prints the same for a Pharos name server as for Apache RocketMQ's. */
 @Tag(Tags.INTEGRATION)
 class MqAdminTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String UNDO = " || ";
     private static final int ENDLESS_SECONDS = 4;
 
@@ -63,10 +63,10 @@ class MqAdminTest {
         ADMIN.topic(OURS.address(), "Orders", 4);
         writeList("topics.json", LISTED_TOPIC, "ListedA", "ListedB");
         writeList("groups.json", LISTED_GROUP, "listedA", "listedB");
-        StockConsumer consumer = LAB.consumer(BOTH, "readers", List.of("Orders"));
-        StockProducer producer = LAB.producer(BOTH, "writers");
+        ApacheConsumer consumer = LAB.consumer(BOTH, "readers", List.of("Orders"));
+        ApacheProducer producer = LAB.producer(BOTH, "writers");
         assertThat(producer.send("Orders", 0, 20).failure()).isEmpty();
-        await("consumed").atMost(PATIENCE).until(() -> consumer.seen() == 20);
+        await("consumed").atMost(TIMEOUT).until(() -> consumer.seen() == 20);
         MqAdmin.Outcome sent = ADMIN.run(
                 OURS.address(),
                 "sendMessage",
@@ -104,10 +104,10 @@ class MqAdminTest {
 
     @ParameterizedTest
     @MethodSource("subCommands")
-    void aSubCommandEndsAndPrintsAsAgainstTheOriginal(String line) {
+    void subCommandOutputMatchesApache(String line) {
         if (line.startsWith("~")) {
             // The brokers' figures get more columns after 10 and 60 seconds, which may fall between the two runs.
-            await(line).atMost(PATIENCE).untilAsserted(() -> endsAndPrintsTheSame(line, true));
+            await(line).atMost(TIMEOUT).untilAsserted(() -> endsAndPrintsTheSame(line, true));
         } else {
             endsAndPrintsTheSame(line, false);
         }
@@ -125,7 +125,7 @@ class MqAdminTest {
     }
 
     @Test
-    void theNameServersConfigurationShowsEveryKeyOfTheOriginal() {
+    void theNameServersConfigurationShowsEveryKeyOfApache() {
         List<String> ours = keys(ADMIN.run(OURS.address(), "getNamesrvConfig").out());
         List<String> theirs =
                 keys(ADMIN.run(THEIRS.address(), "getNamesrvConfig").out());

@@ -9,11 +9,11 @@ import io.pharos.base.EventLoop;
 import io.pharos.client.route.RoutePushes;
 import io.pharos.client.route.RouteWatcher;
 import io.pharos.client.route.WatcherSettings;
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.StockProducer;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.RemotingClient;
@@ -39,13 +39,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Not part of the build: {@code bench/notice} runs it. From the loss of a stock broker to those who use it knowing, at
- * Pharos and at the original, to both of which the same brokers register.
+ * Measures how long clients take to notice the loss of an Apache RocketMQ broker, with each kind of name server. The
+ * same brokers register with both. It is not part of the build: {@code bench/notice} runs it.
  */
 class NoticeMeasurement {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String TOPIC = "Noticed";
-    private static final int STOCK_POLL_MILLIS = 30_000;
+    private static final int DEFAULT_POLL_MILLIS = 30_000;
     private static final int WRITE = 2;
 
     private static final Lab LAB = new Lab(NoticeMeasurement.class);
@@ -62,15 +62,15 @@ class NoticeMeasurement {
     @Test
     void aKilledAndAFrozenBroker() throws Exception {
         String both = OURS.address() + ";" + THEIRS.address();
-        // As a broker is delivered: it registers every 30 seconds.
+        // Use the broker's default: it registers every 30 seconds.
         Broker lost = LAB.broker(BrokerSpec.master("broker-a", both).with("registerNameServerPeriod", "30000"));
         LAB.broker(BrokerSpec.master("broker-b", both).with("registerNameServerPeriod", "30000"));
         awaitRoute("broker-a");
         awaitRoute("broker-b");
         LAB.mqAdmin().mustSucceed(OURS.address(), "updateTopic", "-c", "lab", "-t", TOPIC);
         awaitRoute(TOPIC);
-        StockProducer atOurs = LAB.producer(OURS.address(), "at-pharos", STOCK_POLL_MILLIS);
-        StockProducer atTheirs = LAB.producer(THEIRS.address(), "at-the-original", STOCK_POLL_MILLIS);
+        ApacheProducer atOurs = LAB.producer(OURS.address(), "at-pharos", DEFAULT_POLL_MILLIS);
+        ApacheProducer atTheirs = LAB.producer(THEIRS.address(), "at-the-original", DEFAULT_POLL_MILLIS);
         EventLoop timer = new EventLoop("watcher-timer");
         RoutePushes pushes = new RoutePushes();
         try (RemotingClient client = new RemotingClient(
@@ -82,23 +82,23 @@ class NoticeMeasurement {
                         timer);
                 RouteWatcher watcher = watcher(client, pushes, timer)) {
             watcher.watch(TOPIC);
-            Map<String, BooleanSupplier> witnesses = new LinkedHashMap<>();
-            witnesses.put("a watching client of Pharos", () -> !writable(pushed).contains("broker-a"));
-            witnesses.put("the route at Pharos", () -> !writes(OURS));
-            witnesses.put("the route at the original", () -> !writes(THEIRS));
-            witnesses.put(
+            Map<String, BooleanSupplier> observers = new LinkedHashMap<>();
+            observers.put("a watching client of Pharos", () -> !writable(pushed).contains("broker-a"));
+            observers.put("the route at Pharos", () -> !writes(OURS));
+            observers.put("the route at the original", () -> !writes(THEIRS));
+            observers.put(
                     "a stock producer at Pharos", () -> !atOurs.brokers(TOPIC).contains("broker-a"));
-            witnesses.put(
+            observers.put(
                     "a stock producer at the original",
                     () -> !atTheirs.brokers(TOPIC).contains("broker-a"));
 
-            prime(atOurs, atTheirs, witnesses);
+            prime(atOurs, atTheirs, observers);
             lost.child().kill();
-            Map<String, Duration> killed = times(witnesses);
+            Map<String, Duration> killed = times(observers);
             lost.restart();
-            awaitBack(witnesses);
+            awaitBack(observers);
             lost.child().freeze();
-            Map<String, Duration> frozen = times(witnesses);
+            Map<String, Duration> frozen = times(observers);
             lost.child().thaw();
             write(killed, frozen);
         } finally {
@@ -119,31 +119,29 @@ class NoticeMeasurement {
                 client::connect, pushes, settings, (topic, route) -> pushed = route, timer, new Random(1));
     }
 
-    /** A stock producer learns a topic's route with its first message. */
-    private static void prime(StockProducer one, StockProducer other, Map<String, BooleanSupplier> witnesses) {
+    /** An Apache RocketMQ producer fetches a topic's route with its first message. */
+    private static void prime(ApacheProducer one, ApacheProducer other, Map<String, BooleanSupplier> observers) {
         assertThat(one.send(TOPIC, 0, 1).failure()).isEmpty();
         assertThat(other.send(TOPIC, 0, 1).failure()).isEmpty();
-        awaitBack(witnesses);
+        awaitBack(observers);
     }
 
-    private static void awaitBack(Map<String, BooleanSupplier> witnesses) {
-        witnesses.forEach((name, gone) -> await(name)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> !gone.getAsBoolean()));
+    private static void awaitBack(Map<String, BooleanSupplier> observers) {
+        observers.forEach((name, gone) ->
+                await(name).atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).until(() -> !gone.getAsBoolean()));
     }
 
-    private static Map<String, Duration> times(Map<String, BooleanSupplier> witnesses) throws InterruptedException {
+    private static Map<String, Duration> times(Map<String, BooleanSupplier> observers) throws InterruptedException {
         long start = System.nanoTime();
         Map<String, Duration> times = new LinkedHashMap<>();
-        while (times.size() < witnesses.size()) {
-            witnesses.forEach((name, knows) -> {
+        while (times.size() < observers.size()) {
+            observers.forEach((name, knows) -> {
                 if (!times.containsKey(name) && knows.getAsBoolean()) {
                     times.put(name, Duration.ofNanos(System.nanoTime() - start));
                 }
             });
             TimeUnit.MILLISECONDS.sleep(1);
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new AssertionError("not everybody knew in time: " + times);
             }
         }
@@ -178,7 +176,7 @@ class NoticeMeasurement {
     private static void awaitRoute(String topic) {
         for (NameServer server : List.of(OURS, THEIRS)) {
             await(topic + " at " + server.address())
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> server.route(topic).code() == 0);
         }
     }

@@ -8,10 +8,10 @@ import com.alibaba.fastjson2.JSONArray;
 import com.alibaba.fastjson2.JSONObject;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.interop.peer.Island;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
+import io.pharos.interop.peer.NetworkNamespace;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Requests;
 import io.pharos.suite.internal.Tags;
 import java.time.Duration;
@@ -20,14 +20,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Stock brokers that are frozen or cut off, registering as they are delivered: each 30 seconds. */
+/** Freezes or partitions Apache RocketMQ brokers that register at the default interval of 30 seconds. */
 @Tag(Tags.SOAK)
 class ProbingTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
-    /** Ten seconds, and what a loaded machine adds; {@link NoticeMeasurement} measures. */
+    /** Ten seconds plus an allowance for a loaded machine. {@link NoticeMeasurement} measures the real time. */
     private static final Duration SUSPECT = Duration.ofSeconds(45);
 
-    /** A broker that registers each thirty seconds has to be believed before. */
+    /** The broker must be writable again before its next registration, which comes every thirty seconds. */
     private static final Duration NEXT_REGISTRATION = Duration.ofSeconds(25);
 
     private static final int ALL = 7;
@@ -43,7 +43,7 @@ class ProbingTest {
     }
 
     @Test
-    void aFrozenBrokerIsSoonNotWrittenToAndIsAgainAsSoonAsItGoesOn() {
+    void frozenBrokerBecomesReadOnlyAndIsWritableWhenItResumes() {
         Broker newer = LAB.broker(BrokerSpec.master("newer", SERVER.address()).with(PERIOD, "30000"));
         Broker older = LAB.broker(BrokerSpec.master("older", SERVER.address())
                 .as(Broker.Kind.OLD_STOCK)
@@ -61,27 +61,28 @@ class ProbingTest {
             }
             awaitPermission(broker, ALL, NEXT_REGISTRATION);
         }
-        // It asks for the cluster each five seconds, so that it is asked for a sign of life hardly ever.
+        // It requests the cluster info every five seconds, so it is rarely probed.
         assertThat(linesOfProbes(newer)).isLessThan(10);
     }
 
     @Test
-    void aBrokerThatIsCutOffIsSoonNotWrittenToThenGoneAndComesBack() {
-        Optional<Island> risen = Island.rise();
-        assumeTrue(risen.isPresent(), "no network namespaces here");
-        try (Island island = risen.orElseThrow();
-                Broker castaway = LAB.broker(BrokerSpec.master("castaway", island.ourAddress() + ":" + SERVER.port())
-                        .with(PERIOD, "10000")
-                        .on(island))) {
-            awaitPermission(castaway, ALL, REGISTERED);
-            castaway.awaiting("a probe that is answered").until(() -> linesOfProbes(castaway) >= 1);
+    void partitionedBrokerBecomesReadOnlyIsRemovedAndReturns() {
+        Optional<NetworkNamespace> created = NetworkNamespace.create();
+        assumeTrue(created.isPresent(), "no network namespaces here");
+        try (NetworkNamespace namespace = created.orElseThrow();
+                Broker partitioned =
+                        LAB.broker(BrokerSpec.master("castaway", namespace.ourAddress() + ":" + SERVER.port())
+                                .with(PERIOD, "10000")
+                                .on(namespace))) {
+            awaitPermission(partitioned, ALL, REGISTERED);
+            partitioned.awaiting("a probe that is answered").until(() -> linesOfProbes(partitioned) >= 1);
 
-            island.cut();
-            awaitPermission(castaway, NO_WRITES, SUSPECT);
+            namespace.cut();
+            awaitPermission(partitioned, NO_WRITES, SUSPECT);
             await("the end of its connection")
                     .until(() -> SERVER.route("castaway").code() == Requests.TOPIC_NOT_EXIST);
-            island.mend();
-            awaitPermission(castaway, ALL, REGISTERED);
+            namespace.reconnect();
+            awaitPermission(partitioned, ALL, REGISTERED);
         }
     }
 
@@ -93,7 +94,7 @@ class ProbingTest {
     }
 
     private static int permission(Broker broker) {
-        RawAnswer route = SERVER.route(broker.name());
+        RawResponse route = SERVER.route(broker.name());
         JSONArray queues = route.code() == 0 ? route.json().getJSONArray("queueDatas") : new JSONArray();
         for (int i = 0; i < queues.size(); i++) {
             JSONObject queue = queues.getJSONObject(i);
@@ -104,7 +105,7 @@ class ProbingTest {
         return -1;
     }
 
-    /** What the probes cost a broker in its log. */
+    /** Counts the lines that probes cause in a broker's log. */
     private static long linesOfProbes(Broker broker) {
         return broker.child().logged("31030");
     }

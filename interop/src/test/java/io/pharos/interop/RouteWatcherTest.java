@@ -11,7 +11,7 @@ import io.pharos.client.route.WatcherSettings;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.RemotingClient;
@@ -32,11 +32,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Our watcher with a stock broker, at Pharos and at the original, which it polls. */
+/** Tests the route watcher with an Apache RocketMQ broker, on a Pharos name server and, by polling, on Apache's. */
 @Tag(Tags.INTEGRATION)
 class RouteWatcherTest {
     private static final Duration POLL = Duration.ofMillis(500);
-    /** What is heard of during a test has not been polled. */
+    /** So long that any update during a test must have been pushed. */
     private static final Duration RARE_POLL = Duration.ofHours(1);
 
     private static final String ABSENT = "absent";
@@ -68,16 +68,16 @@ class RouteWatcherTest {
     }
 
     @Test
-    void theOriginalKnowsNoneOfTheRequests() {
+    void apacheSupportsNoWatchRequest() {
         for (int code : new int[] {31_010, 31_011, 31_012}) {
-            RawAnswer answer = THEIRS.ask(code, Map.of());
-            assertThat(answer.code()).isEqualTo(3);
-            assertThat(answer.remark()).isEqualTo(" request type " + code + " not supported");
+            RawResponse response = THEIRS.call(code, Map.of());
+            assertThat(response.code()).isEqualTo(3);
+            assertThat(response.remark()).isEqualTo(" request type " + code + " not supported");
         }
     }
 
     @Test
-    void newTopicsAreHeardOfAtOnceHereAndByPollingThere() throws Exception {
+    void newTopicsArePushedByPharosAndPolledFromApache() throws Exception {
         Map<String, String> atOurs = watch(List.of(OURS), RARE_POLL, "broker-a", "WatchedTopic");
         Map<String, String> atTheirs = watch(List.of(THEIRS), POLL, "broker-a", "WatchedTopic");
         Map<String, String> atBoth = watch(List.of(THEIRS, OURS), POLL, "broker-a", "WatchedTopic");
@@ -93,7 +93,7 @@ class RouteWatcherTest {
         }
     }
 
-    /** What a watcher knows, as it hears it. */
+    /** Starts a watcher and returns a live map of the routes that it has received. */
     private Map<String, String> watch(List<NameServer> servers, Duration poll, String... topics) throws Exception {
         Map<String, String> known = new ConcurrentHashMap<>();
         RoutePushes pushes = new RoutePushes();

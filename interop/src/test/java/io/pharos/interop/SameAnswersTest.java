@@ -8,8 +8,8 @@ import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Requests;
 import io.pharos.suite.internal.Tags;
 import java.time.Duration;
@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two masters, one of them of the older release, and a slave register with Pharos and with the original at once. */
+/**
+ * Compares the responses of a Pharos and an Apache RocketMQ name server. Two masters, one of them of the older release,
+ * and a slave register with both.
+ */
 @Tag(Tags.INTEGRATION)
 class SameAnswersTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
@@ -61,15 +64,15 @@ class SameAnswersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {RawConnection.VERSION_5_5_0, RawConnection.VERSION_4_9_3})
-    void everyRouteIsTheOriginalsInBothDialects(int version) {
-        List<String> topics = THEIRS.ask(Requests.TOPIC_LIST, Map.of())
+    void everyRouteMatchesApacheInBothDialects(int version) {
+        List<String> topics = THEIRS.call(Requests.TOPIC_LIST, Map.of())
                 .json()
                 .getJSONArray("topicList")
                 .toJavaList(String.class);
         assertThat(topics).contains(TOPIC, "broker-a", "broker-b", "lab");
         for (String topic : topics) {
-            RawAnswer ours = RawConnection.ask(OURS.port(), Requests.ROUTE, version, Map.of("topic", topic));
-            RawAnswer theirs = RawConnection.ask(THEIRS.port(), Requests.ROUTE, version, Map.of("topic", topic));
+            RawResponse ours = RawConnection.callOnce(OURS.port(), Requests.ROUTE, version, Map.of("topic", topic));
+            RawResponse theirs = RawConnection.callOnce(THEIRS.port(), Requests.ROUTE, version, Map.of("topic", topic));
             assertSame(topic, ours, theirs);
             assertThat(ours.body().contains("{0:")).isEqualTo(theirs.body().contains("{0:"));
             assertThat(ours.body().contains("{\"0\":")).isEqualTo(theirs.body().contains("{\"0\":"));
@@ -77,10 +80,10 @@ class SameAnswersTest {
     }
 
     @Test
-    void aRouteOfAnOldVersionIsStrictWhenItAsksForThat() {
+    void oldClientGetsStandardJsonOnRequest() {
         Map<String, String> fields = Map.of("topic", TOPIC, "acceptStandardJsonOnly", "true");
-        RawAnswer ours = RawConnection.ask(OURS.port(), Requests.ROUTE, RawConnection.VERSION_4_9_3, fields);
-        RawAnswer theirs = RawConnection.ask(THEIRS.port(), Requests.ROUTE, RawConnection.VERSION_4_9_3, fields);
+        RawResponse ours = RawConnection.callOnce(OURS.port(), Requests.ROUTE, RawConnection.VERSION_4_9_3, fields);
+        RawResponse theirs = RawConnection.callOnce(THEIRS.port(), Requests.ROUTE, RawConnection.VERSION_4_9_3, fields);
         assertSame(TOPIC, ours, theirs);
         assertThat(ours.body()).contains("{\"0\":");
         assertThat(theirs.body()).contains("{\"0\":");
@@ -88,65 +91,65 @@ class SameAnswersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Requests.CLUSTER_INFO, Requests.TOPIC_LIST, 311, 312, 313})
-    void listsWithoutInputAreTheOriginals(int code) {
-        assertSame("request " + code, OURS.ask(code, Map.of()), THEIRS.ask(code, Map.of()));
+    void listsWithoutParametersMatchApache(int code) {
+        assertSame("request " + code, OURS.call(code, Map.of()), THEIRS.call(code, Map.of()));
     }
 
-    /** Which broker is named is a matter of the original's hash order: any registered one is right. */
+    /** The named broker depends on Apache RocketMQ's hash order, so any registered one is correct. */
     @Test
-    void systemTopicsAreTheOriginalsAndNameABrokerThatIsThere() {
-        RawAnswer ours = OURS.ask(304, Map.of());
-        RawAnswer theirs = THEIRS.ask(304, Map.of());
+    void systemTopicsMatchApacheAndNameARegisteredBroker() {
+        RawResponse ours = OURS.call(304, Map.of());
+        RawResponse theirs = THEIRS.call(304, Map.of());
         assertThat(ours.code()).isZero().isEqualTo(theirs.code());
         assertThat(Set.copyOf(ours.json().getJSONArray("topicList")))
                 .isEqualTo(Set.copyOf(theirs.json().getJSONArray("topicList")));
-        String members = OURS.ask(Requests.CLUSTER_INFO, Map.of()).body();
+        String members = OURS.call(Requests.CLUSTER_INFO, Map.of()).body();
         assertThat(members).contains('"' + ours.json().getString("brokerAddr") + '"');
         assertThat(members).contains('"' + theirs.json().getString("brokerAddr") + '"');
     }
 
     @Test
-    void topicsOfAClusterAndMembersOfAGroupAreTheOriginals() {
+    void clusterTopicsAndGroupMembersMatchApache() {
         Map<String, String> cluster = Map.of("cluster", "lab");
-        assertSame("topics by cluster", OURS.ask(224, cluster), THEIRS.ask(224, cluster));
+        assertSame("topics by cluster", OURS.call(224, cluster), THEIRS.call(224, cluster));
         Map<String, String> group = Map.of("clusterName", "lab", "brokerName", "broker-a");
-        RawAnswer ours = OURS.ask(901, group);
+        RawResponse ours = OURS.call(901, group);
         assertThat(ours.code()).isZero();
-        assertThat(ours.canonicalBody()).isEqualTo(THEIRS.ask(901, group).canonicalBody());
+        assertThat(ours.canonicalBody()).isEqualTo(THEIRS.call(901, group).canonicalBody());
     }
 
-    /** But for the line in between, which names the cause. */
+    /** The remarks differ only in the middle line, which names the cause. */
     @Test
-    void aTopicThatNobodyHasIsRefusedInTheSameWords() {
-        RawAnswer ours = OURS.route("Nobody");
-        RawAnswer theirs = THEIRS.route("Nobody");
+    void unknownTopicGetsTheSameRemark() {
+        RawResponse ours = OURS.route("Nobody");
+        RawResponse theirs = THEIRS.route("Nobody");
         assertThat(ours.code()).isEqualTo(Requests.TOPIC_NOT_EXIST).isEqualTo(theirs.code());
         assertThat(String.valueOf(ours.remark()).replaceFirst("\nLikeliest cause: [^\n]+\\.\n", "\n"))
                 .isEqualTo(theirs.remark())
                 .isNotEqualTo(ours.remark());
     }
 
-    /** Only who names a revision can be answered "unchanged"; the original does not look at the field. */
+    /** Only a request with a revision can get "unchanged". Apache RocketMQ ignores the field. */
     @Test
-    void aPollThatNamesItsRevisionIsAnsweredShortHereAndInFullThere() {
-        RawAnswer whole = OURS.route(TOPIC);
+    void pollWithRevisionGetsUnchangedFromPharosAndAFullRouteFromApache() {
+        RawResponse whole = OURS.route(TOPIC);
         Map<String, String> poll =
                 Map.of("topic", TOPIC, "revision", whole.fields().get("revision"));
 
-        RawAnswer ours = OURS.ask(Requests.ROUTE, poll);
+        RawResponse ours = OURS.call(Requests.ROUTE, poll);
         assertThat(ours.code()).isEqualTo(31_090);
         assertThat(ours.body()).isEmpty();
         assertThat(ours.fields()).isEqualTo(whole.fields());
-        RawAnswer theirs = THEIRS.ask(Requests.ROUTE, poll);
+        RawResponse theirs = THEIRS.call(Requests.ROUTE, poll);
         assertThat(theirs.code()).isZero();
         assertThat(theirs.canonicalBody()).isEqualTo(whole.canonicalBody());
     }
 
-    private static void assertSame(String what, RawAnswer ours, RawAnswer theirs) {
+    private static void assertSame(String what, RawResponse ours, RawResponse theirs) {
         assertThat(ours.code()).as(what).isEqualTo(theirs.code());
         assertThat(ours.remark()).as(what).isEqualTo(theirs.remark());
         Map<String, String> fields = new TreeMap<>(ours.fields());
-        // The one field that the original does not have: the revision of a route answer.
+        // The only field that Apache RocketMQ lacks: the revision of a route response.
         String revision = fields.remove("revision");
         assertThat(revision == null || revision.matches("[0-9a-z]+-[0-9]+(-u)?"))
                 .as(what + " " + revision)

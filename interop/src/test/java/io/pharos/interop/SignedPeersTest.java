@@ -3,12 +3,12 @@ package io.pharos.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.StockProducer;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The original's broker, command line and producer sign as they do, at a name server that asks for it on all planes. */
+/** Apache RocketMQ's broker, tools and producer sign requests to a name server that requires it on all planes. */
 @Tag(Tags.INTEGRATION)
 class SignedPeersTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
@@ -30,7 +30,7 @@ class SignedPeersTest {
     private static final Lab LAB = new Lab(SignedPeersTest.class);
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     @AfterAll
     static void close() {
@@ -38,8 +38,8 @@ class SignedPeersTest {
     }
 
     @Test
-    void whoSignsRightIsServedAndWhoDoesNotIsToldWhy() throws IOException {
-        Path file = Files.writeString(folder.resolve("credentials.json"), """
+    void correctlySignedRequestsAreServedAndOthersGetAReason() throws IOException {
+        Path file = Files.writeString(directory.resolve("credentials.json"), """
                 {"credentials": [
                   {"accessKey": "operator", "secretKey": "op-secret"},
                   {"accessKey": "broker", "secretKey": "br-secret", "planes": ["broker", "client"]},
@@ -75,8 +75,8 @@ class SignedPeersTest {
                 .until(() -> admin.run(server.address(), "topicRoute", "-t", "Orders")
                         .out()
                         .contains("\"perm\":6"));
-        StockProducer producer = LAB.producer(server.address(), "signed", "app", "app-secret");
-        assertThat(producer.send("Orders", 0, 10)).isEqualTo(new StockProducer.Sent(10, ""));
+        ApacheProducer producer = LAB.producer(server.address(), "signed", "app", "app-secret");
+        assertThat(producer.send("Orders", 0, 10)).isEqualTo(new ApacheProducer.Sent(10, ""));
 
         assertThat(server.route("Orders").code()).isEqualTo(NO_PERMISSION);
         assertThat(refusal(LAB.mqAdmin(), server)).contains("it is not signed, and operatorSigned=true");
@@ -84,11 +84,11 @@ class SignedPeersTest {
                 .contains("accessKey[operator] is unknown or the signature is wrong");
         assertThat(refusal(LAB.mqAdmin("broker", "br-secret"), server))
                 .contains("accessKey[broker] may not sign requests of the plane operator");
-        StockProducer guessing = LAB.producer(server.address(), "guessing", "app", "guess");
+        ApacheProducer guessing = LAB.producer(server.address(), "guessing", "app", "guess");
         assertThat(guessing.send("Orders", 0, 1).stored()).isZero();
     }
 
-    /** What the tool shows when a change is refused. */
+    /** Returns the tool's output for a rejected change. */
     private static String refusal(MqAdmin admin, NameServer server) {
         MqAdmin.Outcome outcome =
                 admin.run(server.address(), "updateKvConfig", "-s", "space", "-k", "key", "-v", "value");

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The first five minutes with Pharos: one command, and a stock client that knows nothing but an address. */
+/** The quick start: one command, and an Apache RocketMQ client that is configured with only an address. */
 @Tag(Tags.INTEGRATION)
 class StandaloneTest {
     private static final int COUNT = 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int ENDED_BY_SIGTERM = 143;
     private static final Lab LAB = new Lab(StandaloneTest.class);
 
@@ -40,7 +40,7 @@ class StandaloneTest {
     }
 
     @Test
-    void aStockClientProducesAndConsumesWithNoFurtherSetUp() throws Exception {
+    void apacheClientProducesAndConsumesWithoutSetup() throws Exception {
         Standalone pharos = LAB.standalone().awaitGreeting();
         for (Release release : Release.values()) {
             produceAndConsume(release, pharos.nameServer());
@@ -63,8 +63,8 @@ class StandaloneTest {
     private static void produceAndConsume(Release release, String nameServer) {
         String topic = "Hello-" + release;
         Sender sender = LAB.sender(release, nameServer, "writers");
-        // On a loaded machine a client may need more than the time of a send to come to life.
-        await("the first message").atMost(PATIENCE).until(() -> {
+        // On a loaded machine, a client's startup may take longer than the send timeout.
+        await("the first message").atMost(TIMEOUT).until(() -> {
             sender.send("sync", topic, 0, 1);
             return sender.sent().stream().anyMatch(Sender.Sent::ok);
         });
@@ -75,7 +75,7 @@ class StandaloneTest {
         Set<String> numbers =
                 IntStream.rangeClosed(0, COUNT).mapToObj(Integer::toString).collect(Collectors.toSet());
         await("all messages")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> receiver.consumed("reader").stream()
                         .map(Receiver.Consumed::body)
                         .collect(Collectors.toSet())
@@ -85,9 +85,9 @@ class StandaloneTest {
     }
 
     private static String open(String url) throws IOException, InterruptedException {
-        HttpResponse<String> answer = HttpClient.newHttpClient()
+        HttpResponse<String> response = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(url).isEqualTo(200);
-        return answer.body();
+        assertThat(response.statusCode()).as(url).isEqualTo(200);
+        return response.body();
     }
 }

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.alibaba.fastjson2.JSONArray;
 import com.alibaba.fastjson2.JSONObject;
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
-import io.pharos.interop.peer.StockProducer;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.suite.internal.Tags;
 import java.time.Duration;
 import java.util.Map;
@@ -21,7 +21,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A stop-write of the original's {@code mqadmin} holds, whatever becomes of the stock broker and the name server. */
+/**
+ * A stop-write from {@code mqadmin} survives changes and restarts of the Apache RocketMQ broker and the name server.
+ */
 @Tag(Tags.SOAK)
 class StopWriteTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
@@ -39,8 +41,8 @@ class StopWriteTest {
     }
 
     @Test
-    void itHoldsThroughTopicChangesAndRestartsUntilItIsLiftedAndGivesBackWhatWasRegistered() {
-        NameServer stock = LAB.nameServer(NameServer.Kind.STOCK);
+    void stopWriteSurvivesTopicChangesAndRestartsUntilLifted() {
+        NameServer apache = LAB.nameServer(NameServer.Kind.STOCK);
         NameServer server = LAB.subject(Map.of());
         Broker drained = LAB.broker(BrokerSpec.master("drained", server.address()));
         Broker other = LAB.broker(BrokerSpec.master("other", server.address()).as(Broker.Kind.OLD_STOCK));
@@ -66,8 +68,8 @@ class StopWriteTest {
         server.child().kill();
         server.restart();
         drained.restart();
-        StockProducer producer = LAB.producer(server.address(), "writers");
-        NameServer fresh = LAB.subject(Map.of("peers", server.address() + ";" + stock.address()));
+        ApacheProducer producer = LAB.producer(server.address(), "writers");
+        NameServer fresh = LAB.subject(Map.of("peers", server.address() + ";" + apache.address()));
         await("a topic that is created after the restarts")
                 .atMost(REGISTERED)
                 .ignoreExceptions()
@@ -79,17 +81,17 @@ class StopWriteTest {
         assertThat(permission(server, drained, "Orders")).isEqualTo(4);
         assertThat(permission(server, drained, "drained")).isEqualTo(5);
 
-        assertThat(producer.send("Orders", 0, MESSAGES)).isEqualTo(new StockProducer.Sent(MESSAGES, ""));
+        assertThat(producer.send("Orders", 0, MESSAGES)).isEqualTo(new ApacheProducer.Sent(MESSAGES, ""));
         assertThat(stored(drained, 2 * QUEUES)).isZero();
         assertThat(stored(other, QUEUES)).isEqualTo(MESSAGES);
 
-        assertThat(fresh.ask(LIST_FENCES, Map.of()).body())
+        assertThat(fresh.call(LIST_FENCES, Map.of()).body())
                 .as("what a new name server has learned")
                 .contains("\"brokerName\":\"drained\"");
         await("two looks at its fellow")
                 .atMost(REGISTERED)
                 .untilAsserted(
-                        () -> assertThat(fresh.ask(GET_DIVERGENCE, Map.of()).body())
+                        () -> assertThat(fresh.call(GET_DIVERGENCE, Map.of()).body())
                                 .contains("\"state\":\"answering\"", "\"state\":\"unsupported\"", drained.address()));
 
         assertThat(admin.run(server.address(), "addWritePerm", "-b", "drained").out())
@@ -106,9 +108,9 @@ class StopWriteTest {
         return permission(server, broker, topic);
     }
 
-    /** What a route shows of a topic on a broker; -1 when it is not in it. */
+    /** Returns a topic's permission on a broker from the route, or -1 if the route lacks the broker. */
     private static int permission(NameServer server, Broker broker, String topic) {
-        RawAnswer route = server.route(topic);
+        RawResponse route = server.route(topic);
         JSONArray queues = route.code() == 0 ? route.json().getJSONArray("queueDatas") : new JSONArray();
         for (int i = 0; i < queues.size(); i++) {
             JSONObject queue = queues.getJSONObject(i);
@@ -121,7 +123,7 @@ class StopWriteTest {
 
     private static int stored(Broker broker, int queues) {
         return IntStream.range(0, queues)
-                .map(queue -> Integer.parseInt(RawConnection.ask(
+                .map(queue -> Integer.parseInt(RawConnection.callOnce(
                                 broker.port(),
                                 GET_MAX_OFFSET,
                                 Map.of("topic", "Orders", "queueId", Integer.toString(queue)))

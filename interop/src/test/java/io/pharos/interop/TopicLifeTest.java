@@ -8,8 +8,8 @@ import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Requests;
 import io.pharos.interop.peer.RouteWatch;
 import io.pharos.suite.internal.Tags;
@@ -23,12 +23,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Topics come, change and go on brokers of both releases and with every way of registering that a broker has. */
+/** Creates, changes and deletes topics on brokers of both releases, with every registration mode. */
 @Tag(Tags.SOAK)
 class TopicLifeTest {
     private static final Duration REGISTERED = Duration.ofMinutes(3);
-    /** Brokers here register all they have every ten seconds: three periods, since topics here are deleted right after
-     * their creation, and the second that counts. */
+    /**
+     * Three registration periods of ten seconds, plus a margin. It takes three because the topics are deleted right
+     * after their creation.
+     */
     private static final Duration NEXT_REGISTRATIONS = Duration.ofSeconds(32);
 
     private static final int DELETE_TOPIC_IN_BROKER = 215;
@@ -94,12 +96,12 @@ class TopicLifeTest {
                 create(broker, topic(broker));
                 becomes("second re-creation", broker, body -> body.contains("\"perm\":6"));
             }
-            assertThat(watch.answers()).isGreaterThan(1000);
+            assertThat(watch.responses()).isGreaterThan(1000);
             assertThat(watch.wrong()).isEmpty();
         }
     }
 
-    /** For two periods of registration nothing brings a deleted topic back. */
+    /** Checks that no deleted topic returns during the following registrations. */
     private static void stayAway() {
         await("two periods").pollDelay(NEXT_REGISTRATIONS).atMost(REGISTERED).until(() -> true);
         for (Broker broker : ALL) {
@@ -119,7 +121,7 @@ class TopicLifeTest {
 
     private static void deleteEverywhere(Broker broker) throws Exception {
         deleteOnBroker(broker);
-        assertThat(SERVER.ask(Requests.DELETE_TOPIC, Map.of("topic", topic(broker), "clusterName", "lab"))
+        assertThat(SERVER.call(Requests.DELETE_TOPIC, Map.of("topic", topic(broker), "clusterName", "lab"))
                         .code())
                 .isZero();
         assertThat(SERVER.route(topic(broker)).code()).isEqualTo(Requests.TOPIC_NOT_EXIST);
@@ -128,9 +130,9 @@ class TopicLifeTest {
     private static void deleteOnBroker(Broker broker) throws Exception {
         try (RawConnection connection = new RawConnection(broker.port())) {
             Map<String, String> fields = Map.of("topic", topic(broker));
-            RawAnswer answer = connection.call(DELETE_TOPIC_IN_BROKER, fields);
-            assertThat(answer.code())
-                    .as("%s: %s", broker.name(), answer.remark())
+            RawResponse response = connection.call(DELETE_TOPIC_IN_BROKER, fields);
+            assertThat(response.code())
+                    .as("%s: %s", broker.name(), response.remark())
                     .isZero();
         }
     }

@@ -1,6 +1,6 @@
 /**
- * Proof with the released brokers, clients and tools. Each test class starts the processes it needs in its own {@link
- * io.pharos.interop.peer.Lab} and compares what a Pharos name server does with what the original does.
+ * Tests with the released brokers, clients and tools. Each test class starts its processes in its own
+ * {@link io.pharos.interop.peer.Lab} and compares a Pharos name server with Apache RocketMQ's.
  */
 @NullMarked
 package io.pharos.interop;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.interop.peer.ApacheProducer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.ChildJvm;
@@ -12,7 +13,6 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.PopPeers;
-import io.pharos.interop.peer.StockProducer;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class ApacheAclTest {
     private static final String AUTH = "org.apache.rocketmq.auth.";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Lab lab = new Lab(ApacheAclTest.class);
     private NameServer names;
@@ -80,7 +80,7 @@ class ApacheAclTest {
         assertThat(pharos("broker copy-metadata old fresh")).contains("Users created on fresh: late");
         assertThat(pharos("drain old --yes --quiet-period=1s --deadline=3m")).endsWith("old is safe to stop.\n");
         old.child().kill();
-        StockProducer producer = lab.producer(names.address(), "shop", "shop", "shop-secret");
+        ApacheProducer producer = lab.producer(names.address(), "shop", "shop", "shop-secret");
         assertThat(producer.send("orders", 0, 3).stored()).isEqualTo(3);
 
         mqadmin(fresh, "deleteUser -u late");
@@ -126,7 +126,7 @@ class ApacheAclTest {
 
     private String pharos(String line) throws Exception {
         Path admin = Files.writeString(
-                folder.resolve("admin.json"),
+                directory.resolve("admin.json"),
                 "{\"credentials\": [{\"accessKey\": \"admin\", \"secretKey\": \"admin-secret\"}]}");
         Files.setPosixFilePermissions(admin, PosixFilePermissions.fromString("rw-------"));
         ChildJvm command =

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
 
 /**
- * {@code mqadmin} for many orders in one process, because a start costs seconds. Order {@code SECONDS ARGUMENTS...} runs
- * one sub-command and answers how it ended (done, or running still after the given time), its output and its errors.
+ * Runs many {@code mqadmin} sub-commands in one process, because startup takes seconds. The command {@code SECONDS
+ * ARGUMENTS...} runs one and responds with its state (done, or still running after the given time), its output and its
+ * errors.
  */
 public final class AdminAgent {
     private AdminAgent() {}
@@ -32,10 +33,10 @@ public final class AdminAgent {
             Thread thread = new Thread(() -> MQAdminStartup.main0(words, null), "mqadmin");
             thread.setDaemon(true);
             thread.start();
-            boolean running = !Farewell.await(thread, TimeUnit.SECONDS.toMillis(seconds));
+            boolean running = !FastShutdown.await(thread, TimeUnit.SECONDS.toMillis(seconds));
             if (running) {
                 thread.interrupt();
-                Farewell.await(thread, TimeUnit.SECONDS.toMillis(5));
+                FastShutdown.await(thread, TimeUnit.SECONDS.toMillis(5));
             }
             return List.of(running ? "running" : "done", out.toString(UTF_8), err.toString(UTF_8));
         } finally {

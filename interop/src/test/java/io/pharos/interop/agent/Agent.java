@@ -17,8 +17,9 @@ import org.apache.rocketmq.client.impl.MQClientManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop of an agent: an order is one line of URL-encoded words, its answer is one line that starts with {@value
- * #MARK} followed by {@code ok} or {@code failed} and URL-encoded words. Other output is chatter of the libraries.
+ * The command loop of an agent. A command is one line of URL-encoded words. Its response is one line that starts with
+ * {@value #MARK}, followed by {@code ok} or {@code failed} and URL-encoded words. Any other output comes from
+ * libraries.
  */
 final class Agent {
     static final String MARK = "@agent";
@@ -26,9 +27,9 @@ final class Agent {
     /** On a loaded machine, the first route query of a JVM can exceed the default of 3 s and fail a consumer. */
     static final int REQUEST_TIMEOUT_MILLIS = 15_000;
 
-    /** What an agent does with one order. */
+    /** Executes an agent's commands. */
     interface Orders {
-        /** Carries out {@code words} and returns the words of the answer. */
+        /** Executes {@code words} and returns the words of the response. */
         List<String> carryOut(List<String> words) throws Exception;
     }
 
@@ -36,19 +37,19 @@ final class Agent {
 
     static void serve(Orders orders) throws IOException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
-        // Nobody reads the chatter between two orders: in a full pipe it would stop the threads that write it.
+        // Standard output is not read between commands, so a full pipe would block the threads that log to it.
         System.setOut(System.err);
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        answer(out, "ok", List.of());
+        respond(out, "ok", List.of());
         @Nullable String line = in.readLine();
         while (line != null) {
             List<String> words = Arrays.stream(line.split(" ", -1))
                     .map(word -> URLDecoder.decode(word, UTF_8))
                     .toList();
             try {
-                answer(out, "ok", orders.carryOut(words));
+                respond(out, "ok", orders.carryOut(words));
             } catch (Exception e) {
-                answer(out, "failed", List.of(String.valueOf(e)));
+                respond(out, "failed", List.of(String.valueOf(e)));
             }
             line = in.readLine();
         }
@@ -63,7 +64,7 @@ final class Agent {
                 .updateNameServerAddressList(addresses);
     }
 
-    private static void answer(PrintStream out, String outcome, List<String> words) {
+    private static void respond(PrintStream out, String outcome, List<String> words) {
         StringBuilder line = new StringBuilder(MARK).append(' ').append(outcome);
         for (String word : words) {
             line.append(' ').append(URLEncoder.encode(word, UTF_8));

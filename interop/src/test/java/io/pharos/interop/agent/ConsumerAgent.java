@@ -12,8 +12,8 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * A push consumer. Arguments: name servers, group, milliseconds between route polls, topics. Order {@code seen} answers
- * how many different numbers have been consumed.
+ * A push consumer. Arguments: name servers, group, milliseconds between route polls, topics. The command {@code seen}
+ * returns how many different numbers have been consumed.
  */
 public final class ConsumerAgent {
     private ConsumerAgent() {}

@@ -21,9 +21,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 /**
  * A transactional producer and a filtering consumer of either release. Arguments: name servers, group.
  *
- * <p>Orders: {@code half TOPIC BODY STATE CHECKED}, where both states are names of {@link LocalTransactionState}; {@code
- * send TOPIC BODY NAME=VALUE...}, which responds with the recall handle; {@code recall TOPIC HANDLE} (5.x); {@code
- * subscribe TOPIC SQL}; {@code consumed}. {@code CHECKED} may also be {@link #COMMIT_ONCE}.
+ * <p>Commands: {@code half TOPIC BODY STATE CHECKED}, where both states are names of {@link LocalTransactionState};
+ * {@code send TOPIC BODY NAME=VALUE...}, which responds with the recall handle; {@code recall TOPIC HANDLE} (5.x);
+ * {@code subscribe TOPIC SQL}; {@code consumed}. {@code CHECKED} may also be {@link #COMMIT_ONCE}.
  */
 public final class DeferredAgent implements TransactionListener {
     /**

@@ -26,8 +26,8 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 
 /**
- * Apache RocketMQ's gRPC client for Java at its default settings, unless {@code request.millis} sets the request timeout.
- * The orders are those of {@code GrpcClient}.
+ * Apache RocketMQ's gRPC client for Java at its default settings, unless {@code request.millis} sets the request
+ * timeout. The commands are those of {@code GrpcClient}.
  */
 public final class GrpcAgent {
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();

@@ -20,7 +20,7 @@ import org.apache.rocketmq.client.apis.consumer.OffsetOption;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
-/** The lite topic orders of {@link GrpcAgent}. They are described in {@code LiteClient}. */
+/** The lite topic commands of {@link GrpcAgent}. They are described in {@code LiteClient}. */
 final class LiteOrders {
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final ClientConfiguration connection;

@@ -15,10 +15,10 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer. Arguments: name servers, group, milliseconds between route polls, and where requests are to be signed an
- * access key and its secret. Order {@code send TOPIC FIRST COUNT}
- * sends that many numbered messages one after the other and answers how many were stored and the first failure; order
- * {@code brokers TOPIC} answers the names of the brokers that it would send to.
+ * A producer. Arguments: name servers, group, milliseconds between route polls, and optionally an access key and secret
+ * for signing. The command {@code send TOPIC FIRST COUNT} sends numbered messages sequentially and returns the number
+ * stored and the first failure. The command {@code brokers TOPIC} returns the names of the brokers that it would send
+ * to.
  */
 public final class ProducerAgent {
     private ProducerAgent() {}
@@ -40,8 +40,8 @@ public final class ProducerAgent {
         });
     }
 
-    /** A producer that shows the routes it has. */
-    private static final class OpenProducer extends PatientProducer {
+    /** A producer that exposes its routes. */
+    private static final class OpenProducer extends LongTimeoutProducer {
         OpenProducer(String nameServers, String group, @Nullable RPCHook hook) {
             super(nameServers, group, hook);
         }

@@ -24,16 +24,16 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * Consumers of every way, several in one process. Each puts what it is given into the ledger {@code NAME.txt}: topic,
- * broker name, queue, offset, times consumed before, body, and what it answered. Arguments: name servers.
+ * Runs several consumers of any mode in one process. Each writes its messages to the ledger {@code NAME.txt}: topic,
+ * broker name, queue, offset, reconsume times, body, and the listener's result. Arguments: name servers.
  *
- * <p>Order {@code start NAME WAY GROUP TOPIC... KEY=VALUE...} starts one; the ways are {@code concurrently}, {@code
- * orderly}, {@code broadcasting}, {@code pull}, and {@code answering}, which sends a reply to each message once order {@code
- * reply NAME} has come, and notes what became of that. Keys: {@code failures} (how often a message fails before it
- * succeeds), {@code workMillis} for each ordered message,
- * {@code delayLevel} of failures, {@code maxReconsumeTimes}, {@code tags}, {@code from} ({@code FIRST} or {@code
- * LAST}), {@code shortHeartbeatMillis} (the period of heartbeats of the second version, which only 5.x knows). Order {@code stop NAME} shuts one down.
- * Order {@code nameServers NAME LIST} replaces the name servers of a push consumer.
+ * <p>The command {@code start NAME MODE GROUP TOPIC... KEY=VALUE...} starts a consumer. The modes are
+ * {@code concurrently}, {@code orderly}, {@code broadcasting}, {@code pull} and {@code answering}. The last one replies
+ * to each message after the command {@code reply NAME}, and records the outcome. Keys: {@code failures} (how often a
+ * message fails before it succeeds), {@code workMillis} for each ordered message, {@code delayLevel} of failures,
+ * {@code maxReconsumeTimes}, {@code tags}, {@code from} ({@code FIRST} or {@code LAST}), {@code shortHeartbeatMillis}
+ * (the interval of version 2 heartbeats, which only 5.x supports). The command {@code stop NAME} shuts a consumer down.
+ * The command {@code nameServers NAME LIST} replaces the name servers of a push consumer.
  */
 public final class ReceiverAgent {
     private static final long POLL_MILLIS = 200;
@@ -58,7 +58,7 @@ public final class ReceiverAgent {
         String name = words.get(1);
         switch (words.get(0)) {
             case "start" ->
-                start(new Wish(
+                start(new ConsumerSpec(
                         name,
                         words.get(2),
                         words.get(3),
@@ -67,7 +67,8 @@ public final class ReceiverAgent {
                                 .toList(),
                         options(words)));
             case "reply" -> Objects.requireNonNull(replies.get(name), name).countDown();
-            case "nameServers" -> Agent.setNameServers(Objects.requireNonNull(pushConsumers.get(name), name), words.get(2));
+            case "nameServers" ->
+                Agent.setNameServers(Objects.requireNonNull(pushConsumers.get(name), name), words.get(2));
             case "stop" -> {
                 Runnable ending = endings.remove(name);
                 if (ending == null) {
@@ -75,7 +76,7 @@ public final class ReceiverAgent {
                 }
                 Thread thread = new Thread(ending, "ending");
                 thread.start();
-                if (!Farewell.await(thread, STOP_MILLIS)) {
+                if (!FastShutdown.await(thread, STOP_MILLIS)) {
                     throw new IllegalStateException(name + " does not stop");
                 }
             }
@@ -95,7 +96,8 @@ public final class ReceiverAgent {
         return options;
     }
 
-    private record Wish(String name, String way, String group, List<String> topics, Map<String, String> options) {
+    private record ConsumerSpec(
+            String name, String way, String group, List<String> topics, Map<String, String> options) {
         int number(String key, int otherwise) {
             String value = options.get(key);
             return value == null ? otherwise : Integer.parseInt(value);
@@ -110,7 +112,7 @@ public final class ReceiverAgent {
         }
     }
 
-    private void start(Wish wish) throws Exception {
+    private void start(ConsumerSpec wish) throws Exception {
         Ledger ledger = new Ledger(wish.name() + ".txt");
         if (wish.way().equals("pull")) {
             pull(wish, ledger);
@@ -119,7 +121,7 @@ public final class ReceiverAgent {
         }
     }
 
-    private void push(Wish wish, Ledger ledger) throws Exception {
+    private void push(ConsumerSpec wish, Ledger ledger) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(wish.group());
         consumer.setNamesrvAddr(nameServers);
         consumer.setPollNameServerInterval(wish.number("routePollMillis", ROUTE_POLL_MILLIS));
@@ -165,8 +167,8 @@ public final class ReceiverAgent {
         endings.put(wish.name(), consumer::shutdown);
     }
 
-    private MessageListenerConcurrently answering(Wish wish, Ledger ledger) throws Exception {
-        DefaultMQProducer producer = new PatientProducer(nameServers, wish.group() + "-replies", null);
+    private MessageListenerConcurrently answering(ConsumerSpec wish, Ledger ledger) throws Exception {
+        DefaultMQProducer producer = new LongTimeoutProducer(nameServers, wish.group() + "-replies", null);
         producer.start();
         CountDownLatch ordered = new CountDownLatch(1);
         replies.put(wish.name(), ordered);
@@ -200,7 +202,7 @@ public final class ReceiverAgent {
         setter.invoke(consumer, model.getMethod("valueOf", String.class).invoke(null, "BROADCASTING"));
     }
 
-    private void pull(Wish wish, Ledger ledger) throws Exception {
+    private void pull(ConsumerSpec wish, Ledger ledger) throws Exception {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(wish.group());
         consumer.setNamesrvAddr(nameServers);
         consumer.setPollNameServerInterval(ROUTE_POLL_MILLIS);
@@ -229,7 +231,7 @@ public final class ReceiverAgent {
         return success;
     }
 
-    private static void note(Ledger ledger, MessageExt message, String answer) {
+    private static void note(Ledger ledger, MessageExt message, String response) {
         ledger.add(
                 message.getTopic(),
                 message.getBrokerName(),
@@ -237,6 +239,6 @@ public final class ReceiverAgent {
                 message.getQueueOffset(),
                 message.getReconsumeTimes(),
                 new String(message.getBody(), UTF_8),
-                answer);
+                response);
     }
 }

@@ -15,16 +15,16 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 
 /**
- * A producer that knows every way of sending, tags its numbered messages {@code even} or {@code odd}, and puts what became of each message into the ledger {@code sent.txt}:
- * topic, body, {@code ok} or the failure, and for stored messages broker name, queue and offset. Arguments: name servers,
- * group, milliseconds between route polls.
+ * A producer with all send modes. It tags its numbered messages {@code even} or {@code odd}, and writes each result to
+ * the ledger {@code sent.txt}: topic, body, {@code ok} or the failure, and for stored messages the broker name, queue
+ * and offset. Arguments: name servers, group, milliseconds between route polls.
  *
- * <p>Order {@code send WAY TOPIC FIRST COUNT} sends numbered messages and waits for their results; the ways are {@code
- * sync}, {@code async}, {@code oneway}, {@code batch} and {@code ordered}, which chooses queues by a key. Order {@code
- * stream TOPIC PER_SECOND THREADS FIRST} sends without end until order {@code halt}, which answers the number that
- * would have come next. Order {@code ask TOPIC BODY MILLIS} waits for a reply, and answers its body or the failure. Order
- * {@code slowest} answers how many milliseconds the slowest {@code sync} send took since the last such order. Order
- * {@code nameServers LIST} replaces the name servers.
+ * <p>The command {@code send MODE TOPIC FIRST COUNT} sends numbered messages and waits for their results. The modes are
+ * {@code sync}, {@code async}, {@code oneway}, {@code batch} and {@code ordered}, which selects queues by key.
+ * {@code stream TOPIC PER_SECOND THREADS FIRST} sends until {@code halt}, which returns the next unused number.
+ * {@code ask TOPIC BODY MILLIS} waits for a reply and returns its body or the failure. {@code slowest} returns the
+ * milliseconds of the slowest {@code sync} send since the last such command. {@code nameServers LIST} replaces the name
+ * servers.
  */
 public final class SenderAgent {
     /** Messages with the same number modulo this go to one queue. */
@@ -33,18 +33,18 @@ public final class SenderAgent {
     private static final int BATCH = 10;
     private static final int ASYNC_SECONDS = 60;
 
-    private final PatientProducer producer;
+    private final LongTimeoutProducer producer;
     private final Ledger ledger = new Ledger("sent.txt");
     private final Map<Thread, Integer> streams = new ConcurrentHashMap<>();
     private volatile boolean halted;
 
-    private SenderAgent(PatientProducer producer) throws Exception {
+    private SenderAgent(LongTimeoutProducer producer) throws Exception {
         this.producer = producer;
     }
 
     /** Starts the producer and serves until standard input ends. */
     public static void main(String[] arguments) throws Exception {
-        PatientProducer producer = new PatientProducer(arguments[0], arguments[1], null);
+        LongTimeoutProducer producer = new LongTimeoutProducer(arguments[0], arguments[1], null);
         producer.setPollNameServerInterval(Integer.parseInt(arguments[2]));
         producer.start();
         SenderAgent agent = new SenderAgent(producer);

@@ -18,8 +18,8 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
 
 /**
- * A Spring Boot application that uses the RocketMQ starter on the topic {@code Spring}. Argument: name servers. Order
- * {@code send} sends its messages; every order responds with the consumed bodies.
+ * A Spring Boot application that uses the RocketMQ starter on the topic {@code Spring}. Argument: name servers. The
+ * command {@code send} sends its messages; every command responds with the consumed bodies.
  */
 @EnableAutoConfiguration
 public class SpringAgent {
@@ -29,7 +29,7 @@ public class SpringAgent {
     public static void main(String[] arguments) throws Exception {
         System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
         // The starter fails if its first route query takes 3 s, so another client loads the classes for that query.
-        new PatientProducer(arguments[0], "warm-up", null).start();
+        new LongTimeoutProducer(arguments[0], "warm-up", null).start();
         ConfigurableApplicationContext context;
         try {
             context = SpringApplication.run(

@@ -19,12 +19,12 @@ import org.apache.rocketmq.store.config.MessageStoreConfig;
 import org.apache.rocketmq.store.stats.BrokerStatsManager;
 
 /**
- * The original's store without a broker around it. Arguments: folder, bytes of a segment of the log, bytes of a file of a
- * consume queue, port for replicas.
+ * Apache RocketMQ's message store without a broker. Arguments: directory, commit log segment size, consume queue file
+ * size (both in bytes), replication port.
  *
- * <p>Order {@code write TOPIC QUEUE FIRST COUNT} stores messages whose bodies are consecutive numbers, and answers the queue
- * offset of the last. Order {@code read TOPIC QUEUE} answers the bodies of all that a queue has. Order {@code stop} closes
- * the store properly.
+ * <p>The command {@code write TOPIC QUEUE FIRST COUNT} stores messages whose bodies are consecutive numbers, and
+ * returns the queue offset of the last. {@code read TOPIC QUEUE} returns the bodies of all messages in a queue.
+ * {@code stop} shuts the store down cleanly.
  */
 public final class StoreAgent {
     private static final int BATCH = 32;

@@ -25,8 +25,8 @@ import org.apache.rocketmq.common.message.MessageExt;
  * Sends 500 messages per second, some of them delayed, and consumes them in a slow group and in a group that fails some
  * messages twice. Arguments: name servers, topic, route refresh in milliseconds.
  *
- * <p>Order {@code halt} stops sending. Every order returns the counts of acknowledged, failed, missing, early and
- * duplicate messages, and some missing ones. Messages are matched by their unique keys.
+ * <p>The command {@code halt} stops sending. Every command returns the counts of acknowledged, failed, missing, early
+ * and duplicate messages, and some missing ones. Messages are matched by their unique keys.
  */
 public final class WorkloadAgent {
     /** The {@code messageDelayLevel} that the brokers must have. */
@@ -39,7 +39,7 @@ public final class WorkloadAgent {
     private static final int LONG_DELAYS_UNTIL = 3_000;
 
     private final String topic;
-    private final PatientProducer producer;
+    private final LongTimeoutProducer producer;
     private final List<Thread> senders = new ArrayList<>();
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final List<Set<String>> consumedByGroup = new ArrayList<>();
@@ -49,14 +49,14 @@ public final class WorkloadAgent {
     private final AtomicInteger duplicates = new AtomicInteger();
     private volatile boolean halted;
 
-    private WorkloadAgent(String topic, PatientProducer producer) {
+    private WorkloadAgent(String topic, LongTimeoutProducer producer) {
         this.topic = topic;
         this.producer = producer;
     }
 
     /** Starts the workload and serves until standard input ends. */
     public static void main(String[] arguments) throws Exception {
-        PatientProducer producer = new PatientProducer(arguments[0], "workload", null);
+        LongTimeoutProducer producer = new LongTimeoutProducer(arguments[0], "workload", null);
         producer.setPollNameServerInterval(Integer.parseInt(arguments[2]));
         // No retry may hide a send that a broker has rejected.
         producer.setRetryTimesWhenSendFailed(0);

@@ -1,6 +1,7 @@
 /**
- * Small mains around the original's client and tools. They run in child processes on the class path of the original's
- * release, and take orders as lines on standard input; nothing of Pharos is on their class path but this package.
+ * Small main classes around Apache RocketMQ's client and tools. They run in child processes on the class path of an
+ * Apache RocketMQ release, and read commands as lines from standard input. This package is the only Pharos code on
+ * their class path.
  */
 @NullMarked
 package io.pharos.interop.agent;

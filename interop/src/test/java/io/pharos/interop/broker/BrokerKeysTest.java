@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The keys of a broker beside the fields of the original's own classes: all names are known, with the same defaults. */
+/** Compares the broker's keys with the fields of Apache RocketMQ's configuration classes: names and defaults. */
 @Tag(Tags.INTEGRATION)
 class BrokerKeysTest {
     private static final List<String> CLASSES = List.of(
@@ -33,8 +33,8 @@ class BrokerKeysTest {
             "org.apache.rocketmq.remoting.netty.NettyClientConfig",
             "org.apache.rocketmq.auth.config.AuthConfig");
 
-    /** The original works them out of the machine: processors, addresses, folders. */
-    private static final Set<String> OF_THE_MACHINE = Set.of(
+    /** Apache RocketMQ derives these from the machine: processors, addresses, directories. */
+    private static final Set<String> MACHINE_DEPENDENT = Set.of(
             "brokerIP1",
             "brokerIP2",
             "brokerName",
@@ -52,8 +52,11 @@ class BrokerKeysTest {
             "queryMessageThreadPoolNums",
             "sendMessageThreadPoolNums");
 
-    /** Of the transport: the start-up sets the port; the backlog is ignored there; useTLS follows its mode. Filters and recall are on. The HA port follows listenPort, and failover is safer and faster. */
-    private static final Set<String> OTHERWISE_ON_PURPOSE = Set.of(
+    /**
+     * Defaults that differ on purpose. Startup sets the port, Apache RocketMQ ignores the backlog, and useTLS follows
+     * the TLS mode. Filters and recall are on. The HA port follows listenPort, and failover is safer and faster.
+     */
+    private static final Set<String> DIFFERENT_ON_PURPOSE = Set.of(
             "listenPort",
             "serverSocketBacklog",
             "useTLS",
@@ -66,7 +69,7 @@ class BrokerKeysTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void everyKeyOfTheOriginalIsKnown(Release release) throws Exception {
+    void everyKeyOfApacheIsKnown(Release release) throws Exception {
         Set<String> known = new HashSet<>(Set.of("useTLS"));
         BrokerConfig.reader().build().catalog().all().forEach(key -> known.add(key.name()));
 
@@ -74,10 +77,10 @@ class BrokerKeysTest {
     }
 
     @Test
-    void theDefaultsAreThoseOfTheOriginal() throws Exception {
+    void defaultsMatchApache() throws Exception {
         Map<String, String> theirs = defaults(Release.V5_5_0);
-        theirs.keySet().removeAll(OF_THE_MACHINE);
-        theirs.keySet().removeAll(OTHERWISE_ON_PURPOSE);
+        theirs.keySet().removeAll(MACHINE_DEPENDENT);
+        theirs.keySet().removeAll(DIFFERENT_ON_PURPOSE);
         BrokerConfig config = BrokerConfig.reader().build();
         Map<String, String> ours = new TreeMap<>();
         for (ConfigKey<?> key : config.catalog().all()) {
@@ -89,7 +92,7 @@ class BrokerKeysTest {
         assertThat(ours).hasSizeGreaterThan(400).isEqualTo(theirs);
     }
 
-    /** Names and values of the fields of fresh objects; an empty text for none. */
+    /** Returns the field names and values of new configuration objects, with an empty string for null. */
     private static Map<String, String> defaults(Release release) throws Exception {
         List<URL> jars = new ArrayList<>();
         for (String jar : release.classpath().split(File.pathSeparator, -1)) {
@@ -100,7 +103,7 @@ class BrokerKeysTest {
         ClassLoader own = thread.getContextClassLoader();
         try (URLClassLoader loader =
                 new URLClassLoader(jars.toArray(new URL[0]), ClassLoader.getPlatformClassLoader())) {
-            // Its logging looks for its services there.
+            // Its logging loads services through the context class loader.
             thread.setContextClassLoader(loader);
             for (String name : CLASSES) {
                 if (!name.contains(".auth.") || release == Release.V5_5_0) {

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What is asked of the ledgers of producers and consumers. */
+/** Assertions on the ledgers of producers and consumers. */
 final class Checks {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** What comes twice comes soon. */
-    private static final Duration STILLNESS = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** Duplicates arrive within this time. */
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
 
     private Checks() {}
 
@@ -27,23 +27,23 @@ final class Checks {
         return IntStream.range(first, first + count).mapToObj(Integer::toString).toList();
     }
 
-    /** Waits until a consumer has been given that many messages of a topic, and a moment longer. */
+    /** Waits until a consumer has received that many messages of a topic, and then waits for duplicates. */
     static List<Consumed> settledAfter(Receiver receiver, String consumer, String topic, int count) {
         awaitConsumed(receiver, consumer, topic, count);
         settle();
         return of(topic, receiver.consumed(consumer));
     }
 
-    /** Waits for what comes twice. */
+    /** Waits for any duplicates. */
     static void settle() {
-        await("stillness").pollDelay(STILLNESS).until(() -> true);
+        await("stillness").pollDelay(QUIET_PERIOD).until(() -> true);
     }
 
-    /** Waits until a consumer has been given that many messages of a topic. */
+    /** Waits until a consumer has received that many messages of a topic. */
     static void awaitConsumed(Receiver receiver, String consumer, String topic, int count) {
         await(count + " messages of " + topic + " at " + consumer + " of "
                         + receiver.child().folder())
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> of(topic, receiver.consumed(consumer)).size() >= count);
     }
@@ -58,7 +58,7 @@ final class Checks {
         return consumed.stream().map(Consumed::body).toList();
     }
 
-    /** Offsets only rise in each queue. */
+    /** Asserts that offsets increase in each queue. */
     static void assertInOrder(List<Consumed> consumed) {
         Map<String, Long> last = new HashMap<>();
         for (Consumed message : consumed) {
@@ -69,7 +69,7 @@ final class Checks {
         }
     }
 
-    /** Numbers that have the same key are in one queue and only rise. */
+    /** Asserts that the numbers with the same key are in one queue and increase. */
     static void assertInOrderOfKeys(List<Consumed> consumed, int keys) {
         Map<Integer, Consumed> last = new HashMap<>();
         for (Consumed message : consumed) {
@@ -81,7 +81,7 @@ final class Checks {
         }
     }
 
-    /** Each message came from where its producer was told that it is. */
+    /** Asserts that each message was consumed at the position in its send result. */
     static void assertFromWhereItWasStored(List<Consumed> consumed, List<Sent> sent) {
         Map<String, String> places = sent.stream()
                 .collect(Collectors.toMap(

@@ -31,12 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The original's producers and consumers of both generations at one broker. */
+/** Apache RocketMQ's producers and consumers of both releases on one broker. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class DeliveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** The original writes offsets down each five seconds. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** Apache RocketMQ persists offsets every five seconds. */
     private static final Duration OFFSETS_ON_DISK =
             Broker.Kind.subject() == Broker.Kind.PHAROS ? Duration.ofSeconds(3) : Duration.ofSeconds(7);
 
@@ -75,7 +75,7 @@ class DeliveryTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void whateverIsSentIsConsumedOnceInEveryWayInTheOrderOfItsQueue(Release release) {
+    void everySendModeIsConsumedOnceInQueueOrder(Release release) {
         List<String> topics =
                 WAYS_TO_SEND.stream().map(way -> topic(release + "-" + way)).toList();
         Receiver receiver = LAB.receiver(release, SERVER.address());
@@ -127,7 +127,7 @@ class DeliveryTest {
 
     @ParameterizedTest
     @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
-    void whatAListenerRefusesComesAgainAndIsADeadLetterAfterTheConfiguredNumber(Release release) {
+    void failedMessageIsRedeliveredAndThenDeadLettered(Release release) {
         String topic = topic(release + "-refused");
         Receiver receiver = LAB.receiver(release, SERVER.address());
         receiver.start("again", "concurrently", release + "-again-refused", topic, "failures=2", "delayLevel=1");
@@ -161,7 +161,7 @@ class DeliveryTest {
         for (String consumer : times.keySet()) {
             String deadLetters = deadLetters(release, consumer);
             await(deadLetters)
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> SERVER.route(deadLetters).code() == 0);
             String reader = consumer + "-dead";
             receiver.start(reader, "concurrently", release + "-" + reader, deadLetters);
@@ -226,7 +226,7 @@ class DeliveryTest {
     }
 
     @Test
-    void consumersThatSendShortHeartbeatsGoOnAfterARestartAndShareTheirQueues() {
+    void consumersWithShortHeartbeatsResumeAfterARestartAndRebalance() {
         String topic = topic("short-heartbeats");
         Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), topic);
         List<Receiver> receivers =
@@ -247,7 +247,7 @@ class DeliveryTest {
         receivers.get(1).start("reader", "concurrently", topic, topic, SHORT_HEARTBEATS);
         sender.stream(topic, 100, 1, 2 * COUNT);
         for (Receiver receiver : receivers) {
-            await("half of the queues").atMost(PATIENCE).until(() -> queuesOfLastSecond(receiver) == QUEUES / 2);
+            await("half of the queues").atMost(TIMEOUT).until(() -> queuesOfLastSecond(receiver) == QUEUES / 2);
         }
         sender.halt();
         sender.close();
@@ -257,14 +257,14 @@ class DeliveryTest {
     /** The client says in its log that a heartbeat had no subscriptions. */
     private static void awaitShortHeartbeat(Receiver receiver) {
         long before = receiver.child().logged(SHORT_HEARTBEAT);
-        await("a short heartbeat").atMost(PATIENCE).until(() -> receiver.child().logged(SHORT_HEARTBEAT) > before);
+        await("a short heartbeat").atMost(TIMEOUT).until(() -> receiver.child().logged(SHORT_HEARTBEAT) > before);
     }
 
     private static void awaitAcknowledged(Receiver receiver, Sender sender, String topic) {
         Set<String> acknowledged = Checks.acknowledged(sender.sent(), topic);
         assertThat(acknowledged).isNotEmpty();
         await("what was sent")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> bodies(receiver.consumed("reader")).containsAll(acknowledged));
     }
 

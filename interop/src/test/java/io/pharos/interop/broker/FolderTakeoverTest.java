@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
+import io.pharos.interop.peer.ApacheStore;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
@@ -11,7 +12,6 @@ import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
-import io.pharos.interop.peer.StockStore;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Our store and broker and the original's go on with each other's folder, however the other ended. */
+/** Pharos and Apache RocketMQ take over each other's store directory, after a clean stop or a kill. */
 @Tag(Tags.INTEGRATION)
 class FolderTakeoverTest {
     private static final Host HOST = Host.parse("127.0.0.1:10911");
@@ -48,7 +48,7 @@ class FolderTakeoverTest {
     private static final int QUEUES = 2;
     private static final int COUNT = 3_000;
 
-    /** As the laboratory configures the original. */
+    /** Matches the lab's configuration of Apache RocketMQ. */
     private static final KeyIndexSettings INDEX = new KeyIndexSettings(true, 1_000, 4_000);
 
     private static Lab lab;
@@ -68,16 +68,16 @@ class FolderTakeoverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void eachGoesOnWhereTheOtherStopped(boolean properly) throws Exception {
-        Path folder = root.resolve("store");
-        StockStore theirs = lab.store(folder, SEGMENT, ENTRIES * ENTRY_BYTES);
+    void eachStoreResumesWhereTheOtherStopped(boolean properly) throws Exception {
+        Path directory = root.resolve("store");
+        ApacheStore theirs = lab.store(directory, SEGMENT, ENTRIES * ENTRY_BYTES);
         for (int queue = 0; queue < QUEUES; queue++) {
             assertThat(theirs.write("T", queue, 0, COUNT)).isEqualTo(COUNT - 1);
         }
         end(theirs, properly);
 
         StoreSettings settings =
-                StoreSettings.in(folder, HOST).withSizes(SEGMENT, ENTRIES).withKeyIndex(INDEX);
+                StoreSettings.in(directory, HOST).withSizes(SEGMENT, ENTRIES).withKeyIndex(INDEX);
         try (MessageStore ours = open(settings)) {
             assertThat(ours.report()).isEmpty();
             for (int queue = 0; queue < QUEUES; queue++) {
@@ -89,7 +89,7 @@ class FolderTakeoverTest {
             }
         }
 
-        StockStore again = lab.store(folder, SEGMENT, ENTRIES * ENTRY_BYTES);
+        ApacheStore again = lab.store(directory, SEGMENT, ENTRIES * ENTRY_BYTES);
         for (int queue = 0; queue < QUEUES; queue++) {
             assertThat(again.read("T", queue)).isEqualTo(numbers(2 * COUNT));
             assertThat(again.write("T", queue, 2 * COUNT, COUNT)).isEqualTo(3 * COUNT - 1);
@@ -97,7 +97,7 @@ class FolderTakeoverTest {
         end(again, properly);
 
         StoreSettings last =
-                StoreSettings.in(folder, HOST).withSizes(SEGMENT, ENTRIES).withKeyIndex(INDEX);
+                StoreSettings.in(directory, HOST).withSizes(SEGMENT, ENTRIES).withKeyIndex(INDEX);
         try (MessageStore ours = open(last)) {
             for (int queue = 0; queue < QUEUES; queue++) {
                 assertThat(read(ours, queue)).isEqualTo(numbers(3 * COUNT));
@@ -106,20 +106,20 @@ class FolderTakeoverTest {
     }
 
     @Test
-    void theOriginalGoesOnWhereOursWasKilled() throws Exception {
+    void apacheResumesAStoreOfAKilledPharos() throws Exception {
         StoreSettings settings = StoreSettings.in(root.resolve("living"), HOST)
                 .withSizes(SEGMENT, ENTRIES)
                 .withKeyIndex(INDEX);
         Path killed = root.resolve("killed");
         write(settings, 0, COUNT);
-        // The checkpoint of that stop is amid a segment; the queues' files have nothing of what comes now.
+        // The checkpoint of that stop is inside a segment, and the consume queue files lack the following messages.
         try (MessageStore ours = open(settings)) {
             write(ours, COUNT, 4 * COUNT);
             assertThat(ours.logEnd()).isGreaterThan(2 * SEGMENT);
             copy(settings.root(), killed);
         }
 
-        StockStore theirs = lab.store(killed, SEGMENT, ENTRIES * ENTRY_BYTES);
+        ApacheStore theirs = lab.store(killed, SEGMENT, ENTRIES * ENTRY_BYTES);
         for (int queue = 0; queue < QUEUES; queue++) {
             assertThat(theirs.read("T", queue)).isEqualTo(numbers(4 * COUNT));
             assertThat(theirs.write("T", queue, 4 * COUNT, 1)).isEqualTo(4 * COUNT);
@@ -128,7 +128,7 @@ class FolderTakeoverTest {
     }
 
     @Test
-    void aWholeBrokerGoesOnWithMessagesAndProgressOfTheOther() {
+    void brokerTakesOverTheOthersMessagesAndOffsets() {
         NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
         BrokerSpec spec = BrokerSpec.master("broker-a", server.address())
                 .with("maxHashSlotNum", "1000")
@@ -142,9 +142,11 @@ class FolderTakeoverTest {
         sender.send("sync", topic, 50, 50);
         ours.child().terminate();
 
-        Path folder = ours.child().folder().resolve("store");
-        Broker theirs = lab.broker(spec.with("storePathRootDir", folder.toString())
-                        .with("storePathCommitLog", folder.resolve("commitlog").toString()))
+        Path directory = ours.child().folder().resolve("store");
+        Broker theirs = lab.broker(spec.with("storePathRootDir", directory.toString())
+                        .with(
+                                "storePathCommitLog",
+                                directory.resolve("commitlog").toString()))
                 .awaitRegistered(server);
         assertConsumes(receiver, topic, 50);
         sender.send("sync", topic, 100, 50);
@@ -155,7 +157,7 @@ class FolderTakeoverTest {
         assertConsumes(receiver, topic, 100);
     }
 
-    /** A consumer that starts now is given fifty messages from this number on, and none that the one before it had. */
+    /** Asserts that a new consumer receives fifty messages from this number on, and none of its predecessor's. */
     private static void assertConsumes(Receiver receiver, String topic, int first) {
         String consumer = "from-" + first;
         receiver.start(consumer, "concurrently", "readers", topic);
@@ -179,7 +181,7 @@ class FolderTakeoverTest {
         }
     }
 
-    /** What a process leaves that is killed while it has the folder: the checkpoint is no younger than the rest. */
+    /** Copies a live store as a kill would leave it: the checkpoint is no newer than the other files. */
     private static void copy(Path from, Path to) throws IOException {
         Files.createDirectory(to);
         Files.copy(from.resolve("checkpoint"), to.resolve("checkpoint"));
@@ -193,7 +195,7 @@ class FolderTakeoverTest {
         }
     }
 
-    private static void end(StockStore store, boolean properly) {
+    private static void end(ApacheStore store, boolean properly) {
         if (properly) {
             store.stop();
         } else {

@@ -12,7 +12,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
@@ -30,19 +30,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A broker of the original and one of ours in one cluster, under the original's name server and under ours. */
+/** An Apache RocketMQ broker and a Pharos broker in one cluster, with each kind of name server. */
 @Tag(Tags.INTEGRATION)
 class MixedClusterTest {
     private static final int COUNT = 200;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String AUTO_CREATE = "autoCreateTopicEnable";
 
     private static final Lab LAB = new Lab(MixedClusterTest.class);
     private static final NameServer OURS = LAB.nameServer(NameServer.Kind.PHAROS);
     private static final NameServer THEIRS = LAB.nameServer(NameServer.Kind.STOCK);
     private static final String BOTH = OURS.address() + ";" + THEIRS.address();
-    private static final Broker STOCK =
+    private static final Broker APACHE =
             LAB.broker(BrokerSpec.master("stock", BOTH).with(AUTO_CREATE, "true"));
     private static final Broker SUBJECT = LAB.broker(BrokerSpec.master("subject", BOTH)
             .as(Broker.Kind.subject())
@@ -52,7 +52,7 @@ class MixedClusterTest {
     @BeforeAll
     static void brokersAreThere() {
         for (NameServer server : List.of(OURS, THEIRS)) {
-            STOCK.awaitRegistered(server);
+            APACHE.awaitRegistered(server);
             SUBJECT.awaitRegistered(server);
         }
     }
@@ -82,7 +82,7 @@ class MixedClusterTest {
             List<Consumed> consumed = receiver.consumed(way);
             assertThat(bodies(consumed)).as(way).containsExactlyInAnyOrderElementsOf(numbers(0, COUNT));
             Checks.assertFromWhereItWasStored(consumed, sender.sent());
-            for (Broker broker : List.of(STOCK, SUBJECT)) {
+            for (Broker broker : List.of(APACHE, SUBJECT)) {
                 assertThat(consumed.stream().filter(message -> message.broker().equals(broker.name())))
                         .as("%s from %s", way, broker.name())
                         .hasSize(COUNT / 2);
@@ -94,8 +94,8 @@ class MixedClusterTest {
     void aTopicThatItsFirstMessageCreatesIsTheSameOnBoth() {
         Sender sender = LAB.sender(Release.V5_5_0, THEIRS.address(), "creators");
         List<String> topics = new ArrayList<>();
-        await("messages on both brokers").atMost(PATIENCE).until(() -> {
-            // A client that looks for routes just behind its first message sends all others to the broker that took it.
+        await("messages on both brokers").atMost(TIMEOUT).until(() -> {
+            // A client that polls routes just after its first message sends all others to the broker that stored it.
             String topic = "Created-" + topics.size();
             topics.add(topic);
             sender.send("sync", topic, 0, 16);
@@ -106,17 +106,17 @@ class MixedClusterTest {
                     .containsAll(List.of("stock", "subject"));
         });
         String created = topics.get(topics.size() - 1);
-        await("routes to both").atMost(PATIENCE).until(() -> queues(created).size() == 2);
+        await("routes to both").atMost(TIMEOUT).until(() -> queues(created).size() == 2);
 
         assertThat(queues(created).get("subject"))
                 .isEqualTo(queues(created).get("stock"))
                 .contains("\"perm\":6");
     }
 
-    /** What a route says of each broker's queues. */
+    /** Returns each broker's queue data from the route. */
     private static Map<String, String> queues(String topic) {
         Map<String, String> queues = new HashMap<>();
-        RawAnswer route = THEIRS.route(topic);
+        RawResponse route = THEIRS.route(topic);
         JSONArray all = route.code() == 0 ? route.json().getJSONArray("queueDatas") : new JSONArray();
         for (int i = 0; i < all.size(); i++) {
             JSONObject queue = all.getJSONObject(i);
@@ -127,13 +127,13 @@ class MixedClusterTest {
     }
 
     @Test
-    void aNameServerOfTheOriginalThatHasForgottenABrokerKnowsItAgain() {
+    void brokerRegistersAgainWithARestartedApacheNameServer() {
         THEIRS.child().kill();
         THEIRS.restart();
 
         await("the route")
                 .ignoreExceptions()
                 .until(() -> THEIRS.route("subject").body().contains(SUBJECT.address()));
-        STOCK.awaitRegistered(THEIRS);
+        APACHE.awaitRegistered(THEIRS);
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Producers of the original that wait for what a consumer replies. */
+/** Request-reply with Apache RocketMQ's producers and consumers. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class RequestReplyTest {
@@ -47,7 +47,7 @@ class RequestReplyTest {
 
     @ParameterizedTest
     @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
-    void aRequestIsAnsweredUnlessNobodyConsumesItAndALateReplierIsToldThatNobodyWaits(Release release) {
+    void requestGetsAReplyOnlyWithAConsumerAndALateReplyFails(Release release) {
         String unheard = topic(release + "-unheard");
         String answered = topic(release + "-answered");
         String late = topic(release + "-late");
@@ -62,7 +62,7 @@ class RequestReplyTest {
 
         assertThat(sender.ask(answered, "2", 30_000)).isEqualTo("re: 2");
         await().untilAsserted(() -> assertThat(receiver.consumed("answering"))
-                .extracting(Receiver.Consumed::answer)
+                .extracting(Receiver.Consumed::response)
                 .containsExactly("ok"));
 
         assertThat(sender.ask(late, "3", WAIT_MILLIS)).contains("RequestTimeoutException");
@@ -71,7 +71,7 @@ class RequestReplyTest {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(receiver.consumed("late"))
                         .singleElement()
-                        .extracting(Receiver.Consumed::answer)
+                        .extracting(Receiver.Consumed::response)
                         .asString()
                         .contains("push reply message"));
         receiver.close();

@@ -37,36 +37,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Two brokers are stopped and started again one after the other while the original's clients send and consume. */
+/** Restarts two brokers one after the other while Apache RocketMQ's clients send and consume. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class RollingRestartTest {
     private static final Logger LOG = LoggerFactory.getLogger(RollingRestartTest.class);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int ROUNDS = Soak.count(1, 3);
 
-    /** Half a minute is the clients' default, which a short run has no time for. */
+    /** The clients' default is half a minute, which is too long for a short run. */
     private static final int ROUTE_POLL_MILLIS = Soak.count(500, 30_000);
 
     private static final int PER_SECOND = 1_000;
 
-    /** What each producer must send to a restarted broker before the test goes on, at any speed. */
+    /** The messages that each producer must send to a restarted broker before the test continues, at any speed. */
     private static final int SENDS_PER_RESTART = 500;
 
     private static final int THREADS = 4;
 
     private static final int RESTARTS = 2 * ROUNDS;
 
-    /** Each thread of both producers has one message under way, whose answer may be lost when its broker stops. */
-    private static final int MOST_STORED_TWICE = RESTARTS * 2 * THREADS;
+    /** Each thread of both producers has one send in flight, whose response may be lost when its broker stops. */
+    private static final int MAX_STORED_TWICE = RESTARTS * 2 * THREADS;
 
     /**
-     * Consumers that ask for routes while a broker is away let go of its queues. They have written offsets down each five
-     * seconds, the first time after ten, and each broker has half of the messages.
+     * Consumers that poll routes while a broker is down release its queues. They commit offsets every five seconds, the
+     * first time after ten, and each broker has half of the messages.
      */
-    private static final int MOST_CONSUMED_TWICE = (RESTARTS + 1) * 5 * PER_SECOND / 2;
+    private static final int MAX_CONSUMED_TWICE = (RESTARTS + 1) * 5 * PER_SECOND / 2;
 
     /** Where the numbers of the second producer begin. */
     private static final int SECOND = 10_000_000;
@@ -106,9 +106,9 @@ class RollingRestartTest {
                 LAB.sender(Release.V4_9_7, SERVER.address(), "senders", ROUTE_POLL_MILLIS));
         senders.get(0).stream(TOPIC, PER_SECOND / 2, THREADS, 0);
         senders.get(1).stream(TOPIC, PER_SECOND / 2, THREADS, SECOND);
-        BROKERS.forEach(broker -> awaitLife(broker, receivers));
+        BROKERS.forEach(broker -> awaitDelivery(broker, receivers));
 
-        // A client that has just started may need longer for its first sends than they may take.
+        // Reset the maximum, because the first sends of a new client may exceed the limit.
         senders.forEach(Sender::slowest);
         long begin = System.currentTimeMillis();
         for (int round = 0; round < ROUNDS; round++) {
@@ -116,7 +116,7 @@ class RollingRestartTest {
                 broker.child().terminate();
                 broker.restart();
                 broker.awaitRegistered(SERVER);
-                awaitLife(broker, receivers);
+                awaitDelivery(broker, receivers);
                 awaitSends(broker, senders);
             }
         }
@@ -130,7 +130,7 @@ class RollingRestartTest {
                 .toList();
         Set<String> acknowledged = Checks.acknowledged(sent, TOPIC);
         await("all of " + acknowledged.size())
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(POLL)
                 .until(() -> bodies(consumed(receivers)).containsAll(acknowledged));
         Checks.settle();
@@ -141,7 +141,7 @@ class RollingRestartTest {
                 .map(message -> message.queue() + "@" + message.offset())
                 .distinct()
                 .count();
-        // A send whose answer was lost is sent again, and stored twice; the rest was given out twice.
+        // A send whose response was lost is repeated and stored twice. The other duplicates are redeliveries.
         long storedTwice = places - bodies(consumed).size();
         long consumedTwice = consumed.size() - places;
         LOG.info(
@@ -155,14 +155,14 @@ class RollingRestartTest {
             assertThat(sent.stream().filter(message -> message.millis() > begin))
                     .hasSizeGreaterThan(RESTARTS * senders.size() * SENDS_PER_RESTART);
             assertThat(failed).isEmpty();
-            assertThat(storedTwice).isLessThanOrEqualTo(MOST_STORED_TWICE);
-            assertThat(consumedTwice).isLessThanOrEqualTo(MOST_CONSUMED_TWICE);
+            assertThat(storedTwice).isLessThanOrEqualTo(MAX_STORED_TWICE);
+            assertThat(consumedTwice).isLessThanOrEqualTo(MAX_CONSUMED_TWICE);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void whatABrokerRefusesBeforeItsProducerHasTheNewRouteGoesToTheOther(Release release) {
+    void sendsRejectedBeforeTheRouteUpdateGoToTheOtherBroker(Release release) {
         String topic = ADMIN.topic(SERVER.address(), "drained-" + release, 4);
         Broker drained = BROKERS.get(0);
         Sender sender = LAB.sender(release, SERVER.address(), topic, 600_000);
@@ -195,13 +195,13 @@ class RollingRestartTest {
     }
 
     @Test
-    void afterACrashConsumersGoOnWithTheirQueuesAsSoonAsTheyNoticeIt() {
+    void consumersKeepTheirQueuesAfterABrokerCrash() {
         String topic = "crash";
         ADMIN.topic(SERVER.address(), topic, 4);
         Map<Release, Receiver> receivers = new EnumMap<>(Release.class);
         for (Release release : Release.ofThisRun()) {
             Receiver receiver = LAB.receiver(release, SERVER.address());
-            // None looks for routes just while the broker is away, as few do in half a minute.
+            // No consumer polls routes while the broker is down. At the default of half a minute, few would.
             receiver.start("reader", "concurrently", topic + release, topic, "routePollMillis=600000");
             receivers.put(release, receiver);
         }
@@ -210,9 +210,9 @@ class RollingRestartTest {
         Broker broker = BROKERS.get(0);
         boolean isOurs = Broker.Kind.subject() == Broker.Kind.PHAROS;
         receivers.forEach((release, receiver) -> {
-            awaitLife(broker, List.of(receiver));
+            awaitDelivery(broker, List.of(receiver));
             if (isOurs) {
-                broker.awaiting("a note of who is there").until(() -> isNoted(broker, topic + release));
+                broker.awaiting("a note of who is there").until(() -> isPersisted(broker, topic + release));
             }
         });
 
@@ -221,7 +221,7 @@ class RollingRestartTest {
         broker.awaitRegistered(SERVER);
         Stopwatch watch = Stopwatch.start();
         receivers.forEach((release, receiver) -> {
-            awaitLife(broker, List.of(receiver));
+            awaitDelivery(broker, List.of(receiver));
             Duration took = watch.elapsed();
             LOG.info("consumes again after a crash client=[{}] millis=[{}]", release, took.toMillis());
             if (isOurs) {
@@ -235,8 +235,8 @@ class RollingRestartTest {
         receivers.values().forEach(Receiver::close);
     }
 
-    /** Whether a start after a crash will know of a group's members. */
-    private static boolean isNoted(Broker broker, String group) throws IOException {
+    /** Whether the group's members are persisted, so that the broker restores them after a crash. */
+    private static boolean isPersisted(Broker broker, String group) throws IOException {
         try (Stream<Path> files = Files.list(broker.child().folder().resolve("store/config"))) {
             for (Path file : files.toList()) {
                 if (String.valueOf(file.getFileName()).startsWith("members")
@@ -248,12 +248,12 @@ class RollingRestartTest {
         return false;
     }
 
-    /** All producers must have heard that a broker is back before the next one leaves. */
+    /** All producers must have noticed that a broker is back before the next one stops. */
     private static void awaitSends(Broker broker, List<Sender> senders) {
         long now = System.currentTimeMillis();
         for (Sender sender : senders) {
             await("messages to " + broker.name())
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollInterval(POLL)
                     .until(() -> sender.sent().stream()
                                     .filter(message -> message.ok()
@@ -264,11 +264,11 @@ class RollingRestartTest {
         }
     }
 
-    /** Waits until messages that were sent from now on come from a broker. */
-    private static void awaitLife(Broker broker, List<Receiver> receivers) {
+    /** Waits until a message from this broker is consumed after this call. */
+    private static void awaitDelivery(Broker broker, List<Receiver> receivers) {
         long now = System.currentTimeMillis();
         await("messages from " + broker.name())
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(POLL)
                 .until(() -> consumed(receivers).stream()
                         .anyMatch(message ->

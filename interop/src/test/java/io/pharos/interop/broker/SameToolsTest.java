@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The original's command line prints the same about a broker of ours as about one of the original that has been through the same. */
+/** {@code mqadmin} prints the same for a Pharos broker as for an Apache RocketMQ broker with the same history. */
 @Tag(Tags.INTEGRATION)
 class SameToolsTest {
     /** System topics for transactions, timers and pop, which a Pharos broker does not list. */
     private static final Pattern LATER = Pattern.compile("\\b(RMQ_SYS_(ROCKSDB_)?TRANS_|rmq_sys_)");
 
-    /** Settings of the original that mean nothing here, most of them sizes of pools that there are none of. */
+    /** Apache RocketMQ settings without meaning in Pharos, mostly sizes of thread pools that it does not have. */
     private static final Set<String> NOT_SHOWN = Set.of(
             "brokerIP2",
             "controllerAddr",
@@ -49,12 +49,12 @@ class SameToolsTest {
             "sendMessageThreadPoolNums");
 
     private static final Lab LAB = new Lab(SameToolsTest.class);
-    private static final Stage OURS = new Stage(LAB, Broker.Kind.subject());
-    private static final Stage THEIRS = new Stage(LAB, Broker.Kind.STOCK);
+    private static final ToolsFixture OURS = new ToolsFixture(LAB, Broker.Kind.subject());
+    private static final ToolsFixture THEIRS = new ToolsFixture(LAB, Broker.Kind.STOCK);
 
     @BeforeAll
-    static void bothHaveBeenThroughTheSame() {
-        CompletableFuture<Stage> ours = CompletableFuture.supplyAsync(OURS::play);
+    static void runTheSameScenarioOnBoth() {
+        CompletableFuture<ToolsFixture> ours = CompletableFuture.supplyAsync(OURS::play);
         THEIRS.play();
         ours.join();
     }
@@ -70,7 +70,7 @@ class SameToolsTest {
 
     @ParameterizedTest
     @MethodSource("subCommands")
-    void aSubCommandPrintsTheSameAboutBoth(String line) {
+    void subCommandPrintsTheSameForBoth(String line) {
         if (line.contains("@")) {
             // After a stall, a command is interrupted before it has printed its first row.
             await(line).pollDelay(Duration.ZERO).untilAsserted(() -> printsTheSame(line));
@@ -99,7 +99,7 @@ class SameToolsTest {
     }
 
     @Test
-    void everyFigureAndEverySettingOfTheOriginalIsShown() {
+    void everyFigureAndEverySettingOfApacheIsShown() {
         assertThat(names(OURS, "brokerStatus -b {a}")).containsAll(names(THEIRS, "brokerStatus -b {a}"));
         Set<String> settings = names(THEIRS, "getBrokerConfig -b {a}");
         assertThat(settings).hasSizeGreaterThan(400);
@@ -111,12 +111,12 @@ class SameToolsTest {
     void theToolsOfBothReleasesExportTheConfiguration() {
         Map<String, Object> ours = OURS.exportedConfig(Release.V5_5_0);
         assertThat(ours).containsEntry("useTLS", "false").containsAllEntriesOf(THEIRS.exportedConfig(Release.V5_5_0));
-        // They fail about the original 5.5.0, which has no filterServerNums any more.
+        // The 4.9.7 tools fail against Apache RocketMQ 5.5.0, which no longer has filterServerNums.
         assertThat(OURS.exportedConfig(Release.V4_9_7)).isEqualTo(ours);
     }
 
-    /** What stands before the colon or the equals sign of each line. */
-    private static Set<String> names(Stage stage, String line) {
+    /** Returns the text before the colon or equals sign of each line. */
+    private static Set<String> names(ToolsFixture stage, String line) {
         Set<String> names = new TreeSet<>();
         for (String printed : stage.run(line).out().lines().toList()) {
             if (!printed.startsWith("=")) {

@@ -7,10 +7,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.interop.peer.Island;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.NetworkNamespace;
 import io.pharos.interop.peer.Receiver;
 import io.pharos.interop.peer.Receiver.Consumed;
 import io.pharos.interop.peer.Release;
@@ -38,54 +38,54 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two consumers of one group share eight queues under a hundred messages a second; one of them is lost. How long it takes
- * until the other one consumes all queues is said in the log.
+ * Two consumers of one group share eight queues at a hundred messages per second, and one of them fails. The test logs
+ * how long the other takes to consume from all queues.
  */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class TakeoverTest {
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverTest.class);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int QUEUES = 8;
     private static final int PER_SECOND = 100;
 
-    /** What clients would write for a question that they do not know, or one about the group that nobody can be in. */
-    private static final String ASKED_FOR_LIFE = "request type|group\\W+\\?";
+    /** What clients would log for an unsupported request, or for a request about the invalid group used in probes. */
+    private static final String PROBE_LOG_LINES = "request type|group\\W+\\?";
 
     private static final String NOTIFIED = "receive broker's notification";
 
     private static final Lab LAB = new Lab(TakeoverTest.class);
     private static final NameServer SERVER = LAB.nameServer(NameServer.Kind.PHAROS);
-    private static final Optional<Island> ISLAND = Island.rise();
+    private static final Optional<NetworkNamespace> NAMESPACE = NetworkNamespace.create();
     private static final Broker BROKER = LAB.broker(BrokerSpec.master("broker-a", SERVER.address())
             .as(Broker.Kind.subject())
-            .with("brokerIP1", ISLAND.map(Island::ourAddress).orElse("127.0.0.1")));
+            .with("brokerIP1", NAMESPACE.map(NetworkNamespace::ourAddress).orElse("127.0.0.1")));
     private static final MqAdmin ADMIN = LAB.mqAdmin();
 
-    /** What becomes of a consumer. */
+    /** How a consumer fails. */
     enum Loss {
         KILLED("DISCONNECTED", 5),
-        /** It writes its offsets down when it goes, and what it is at comes twice. */
+        /** It commits its offsets when it stops. Only the messages in progress are redelivered. */
         STOPPED("UNREGISTERED", 1),
         KILLED_WHILE_THE_BROKER_RESTARTS("", 5),
-        /** It comes back while the other one has not written down yet what has piled up. */
+        /** It returns before the other consumer has committed the offsets of the backlog. */
         FROZEN("SILENT", 5 + 12),
         CUT_OFF("", 5 + 12);
 
         /** Why the broker removes the consumer, if only one cause is possible. */
         private final String cause;
 
-        /** Consumers write offsets down each five seconds, and each owns half of the queues. */
-        private final int mostDuplicates;
+        /** Consumers commit offsets every five seconds, and each owns half of the queues. */
+        private final int maxDuplicates;
 
         Loss(String cause, int unwrittenSeconds) {
             this.cause = cause;
-            this.mostDuplicates = PER_SECOND / 2 * unwrittenSeconds;
+            this.maxDuplicates = PER_SECOND / 2 * unwrittenSeconds;
         }
 
-        /** The original takes minutes to notice. */
+        /** Apache RocketMQ takes minutes to detect these failures. */
         boolean isSilent() {
             return this == FROZEN || this == CUT_OFF;
         }
@@ -99,7 +99,7 @@ class TakeoverTest {
     @AfterAll
     static void close() {
         LAB.close();
-        ISLAND.ifPresent(Island::close);
+        NAMESPACE.ifPresent(NetworkNamespace::close);
     }
 
     static Stream<Arguments> losses() {
@@ -124,13 +124,15 @@ class TakeoverTest {
     @MethodSource("losses")
     void theSurvivorConsumesAllQueuesAndNothingIsLost(Loss loss, Release release, String way) {
         boolean ours = Broker.Kind.subject() == Broker.Kind.PHAROS;
-        assumeTrue(loss != Loss.CUT_OFF || ISLAND.isPresent(), "no network namespaces here");
+        assumeTrue(loss != Loss.CUT_OFF || NAMESPACE.isPresent(), "no network namespaces here");
         assumeTrue(ours || Soak.isRunning() || !loss.isSilent(), "the original takes minutes");
         String topic = loss + "-" + release + "-" + way;
         ADMIN.topic(SERVER.address(), topic, QUEUES);
         Receiver victim = loss == Loss.CUT_OFF
                 ? LAB.receiver(
-                        release, ISLAND.orElseThrow(), ISLAND.orElseThrow().ourAddress() + ":" + SERVER.port())
+                        release,
+                        NAMESPACE.orElseThrow(),
+                        NAMESPACE.orElseThrow().ourAddress() + ":" + SERVER.port())
                 : LAB.receiver(release, SERVER.address());
         Receiver survivor = LAB.receiver(release, SERVER.address());
         Sender sender = LAB.sender(Release.V5_5_0, SERVER.address(), topic);
@@ -144,7 +146,7 @@ class TakeoverTest {
         long start = System.currentTimeMillis();
         lose(victim, loss);
         await("the survivor's takeover")
-                .atMost(ours ? PATIENCE : PATIENCE.multipliedBy(2))
+                .atMost(ours ? TIMEOUT : TIMEOUT.multipliedBy(2))
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> queuesSince(survivor, "survivor", start).size() == QUEUES);
         long took = millisUntilAllQueues(survivor, start) - watch.paused().toMillis();
@@ -157,14 +159,14 @@ class TakeoverTest {
         if (loss.isSilent()) {
             comeBack(victim, loss);
             awaitShared(victim, survivor);
-            assertThat(victim.child().logged(ASKED_FOR_LIFE)).isZero();
+            assertThat(victim.child().logged(PROBE_LOG_LINES)).isZero();
         }
         await("life after the takeover").pollDelay(Duration.ofSeconds(2)).until(() -> true);
         sender.halt();
 
         Set<String> acknowledged = Checks.acknowledged(sender.sent(), topic);
         await("all of " + acknowledged.size())
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> distinct(all(victim, survivor)).containsAll(acknowledged));
         Checks.settle();
         List<Consumed> consumed = all(victim, survivor);
@@ -180,7 +182,7 @@ class TakeoverTest {
         if (way.equals("orderly")) {
             Checks.assertInOrder(survivor.consumed("survivor"));
         }
-        assertThat(duplicates).isLessThanOrEqualTo(loss.mostDuplicates);
+        assertThat(duplicates).isLessThanOrEqualTo(loss.maxDuplicates);
         victim.close();
         survivor.close();
         sender.close();
@@ -197,7 +199,7 @@ class TakeoverTest {
             survivor.start("survivor", "orderly", topic, topic, "workMillis=100");
             sender.send("sync", topic, 0, count);
             await("a holder at work")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> all(victim, survivor).size() >= count / 3);
             Receiver holder = victim.consumed("victim").size()
                             > survivor.consumed("survivor").size()
@@ -206,13 +208,13 @@ class TakeoverTest {
 
             holder.child().freeze();
             await("longer than consumerLostAfterMillis")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollDelay(Duration.ofSeconds(13))
                     .until(() -> true);
             holder.child().thaw();
 
             await("the backlog")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> distinct(all(victim, survivor)).size() == count);
             Checks.settle();
             assertThat(all(victim, survivor).stream()
@@ -225,14 +227,14 @@ class TakeoverTest {
 
     private static void awaitShared(Receiver victim, Receiver survivor) {
         await("shared queues")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> queuesSince(victim, "victim", System.currentTimeMillis() - 1_000)
                                         .size()
                                 == QUEUES / 2
                         && queuesSince(survivor, "survivor", System.currentTimeMillis() - 1_000)
                                         .size()
                                 == QUEUES / 2);
-        // Consumers of 5.x look at their queues once a second at most.
+        // 5.x consumers rebalance at most once per second.
         await("rest").pollDelay(Duration.ofSeconds(1)).until(() -> true);
     }
 
@@ -246,7 +248,7 @@ class TakeoverTest {
                 BROKER.restart();
             }
             case FROZEN -> victim.child().freeze();
-            case CUT_OFF -> ISLAND.orElseThrow().cut();
+            case CUT_OFF -> NAMESPACE.orElseThrow().cut();
         }
     }
 
@@ -254,7 +256,7 @@ class TakeoverTest {
         if (loss == Loss.FROZEN) {
             victim.child().thaw();
         } else {
-            ISLAND.orElseThrow().mend();
+            NAMESPACE.orElseThrow().reconnect();
         }
     }
 

@@ -6,8 +6,8 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.RawAnswer;
 import io.pharos.interop.peer.RawConnection;
+import io.pharos.interop.peer.RawResponse;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,7 +141,7 @@ class UnsupportedStoreTest {
         }
     }
 
-    private static RawAnswer send(RawConnection connection, String topic, String properties) throws IOException {
+    private static RawResponse send(RawConnection connection, String topic, String properties) throws IOException {
         return connection.call(
                 310,
                 fields("a=p c=TBW102 d=1 e=0 f=0 h=0 j=0 b=" + topic + " g=" + System.currentTimeMillis() + " i="
@@ -150,9 +150,11 @@ class UnsupportedStoreTest {
     }
 
     private static Map<String, String> call(RawConnection connection, int code, String fields) throws IOException {
-        RawAnswer answer = connection.call(code, fields(fields));
-        assertThat(answer.code()).as("request %d: %s", code, answer.remark()).isZero();
-        return answer.fields();
+        RawResponse response = connection.call(code, fields(fields));
+        assertThat(response.code())
+                .as("request %d: %s", code, response.remark())
+                .isZero();
+        return response.fields();
     }
 
     private static Map<String, String> fields(String pairs) {

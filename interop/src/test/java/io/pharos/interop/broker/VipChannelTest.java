@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients that send, and ask who is in their group, two ports below the broker's: old ones and the dashboard do so by default. */
+/**
+ * Clients that send and query their group's members on the VIP channel, the broker's port minus two. Old clients and
+ * the dashboard do so by default.
+ */
 @Tag(Tags.INTEGRATION)
 class VipChannelTest {
     private static final int COUNT = 50;
@@ -39,7 +42,7 @@ class VipChannelTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void theyAreServedThereToo(Release release) {
+    void clientsAreServedOnTheVipChannel(Release release) {
         String topic = LAB.mqAdmin().topic(SERVER.address(), "vip-" + release, 4);
         Sender sender = LAB.sender(release, SERVER.address(), "writers");
         Receiver receiver = LAB.receiver(release, SERVER.address());

@@ -1,6 +1,6 @@
 /**
- * Proof that a broker serves the original's clients and tools. Every test runs against the broker of {@link
- * io.pharos.interop.peer.Broker.Kind#subject}, so that what it says about the original can be seen as well.
+ * Tests a broker with Apache RocketMQ's clients and tools. Every test runs against the broker of
+ * {@link io.pharos.interop.peer.Broker.Kind#subject}, so it can also be run against Apache RocketMQ.
  */
 @NullMarked
 package io.pharos.interop.broker;

@@ -99,7 +99,7 @@ class ClientFailoverTest {
     private Duration timeToLeave(String broker, List<NameServer> servers) {
         awaitSendTo(broker);
         Stopwatch pauses = Stopwatch.start();
-        servers.forEach(server -> server.ask(WipeWritePermission.SPEC.code(), Map.of("brokerName", broker)));
+        servers.forEach(server -> server.call(WipeWritePermission.SPEC.code(), Map.of("brokerName", broker)));
         long stopped = System.nanoTime();
         await("a run of sends to the other broker only").until(() -> {
             long last = lastSendNanos.get(broker);
@@ -107,7 +107,7 @@ class ClientFailoverTest {
             return lastSendNanos.get(broker) == last;
         });
         Duration delay = Duration.ofNanos(lastSendNanos.get(broker) - stopped).minus(pauses.paused());
-        servers.forEach(server -> server.ask(AddWritePermission.SPEC.code(), Map.of("brokerName", broker)));
+        servers.forEach(server -> server.call(AddWritePermission.SPEC.code(), Map.of("brokerName", broker)));
         return delay;
     }
 

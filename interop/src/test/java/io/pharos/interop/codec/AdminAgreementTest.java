@@ -66,7 +66,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The requests about topics, groups and the broker beside the original's classes, and their bodies read by them. */
+/** Compares the requests and bodies for topics, groups and the broker with Apache RocketMQ's classes. */
 class AdminAgreementTest {
     private static final TopicConfig TOPIC =
             new TopicConfig("T", 4, 3, 6, 0, true, "SINGLE_TAG", Map.of("+message.type", "FIFO", "-a", ""));
@@ -89,8 +89,7 @@ class AdminAgreementTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void theOriginalReadsOurRequestAndWeReadWhatItWritesOfIt(
-            Request request, Class<? extends CommandCustomHeader> theirs) throws Exception {
+    void requestRoundTripsThroughApache(Request request, Class<? extends CommandCustomHeader> theirs) throws Exception {
         for (SerializeType type : SerializeType.values()) {
             CommandCustomHeader read = Headers.readByThem(request.toExt(), theirs, type);
 
@@ -101,7 +100,7 @@ class AdminAgreementTest {
     }
 
     @Test
-    void theFieldsOfAnswers() throws Exception {
+    void responseFields() throws Exception {
         TopicTable none = new TopicTable(DataVersion.NONE, new TreeMap<>(), new TreeMap<>());
         for (SerializeType type : SerializeType.values()) {
             assertThat(Headers.readByThem(
@@ -120,7 +119,7 @@ class AdminAgreementTest {
     }
 
     @Test
-    void attributesAreChangedInTheOriginalsWords() throws Exception {
+    void attributeChangesUseApacheSyntax() throws Exception {
         ExtFields fields = new CreateTopic(TOPIC, "", null).toExt();
 
         assertThat(AttributeParser.parseToMap(fields.get("attributes"))).isEqualTo(TOPIC.attributes());
@@ -187,7 +186,7 @@ class AdminAgreementTest {
     }
 
     @Test
-    void whatAdministratorsAreTold() {
+    void adminResponseBodies() {
         var ha = RemotingSerializable.decode(new GetBrokerHaStatus.Answer(7).encode(), HARuntimeInfo.class);
         var forbidden = RemotingSerializable.decode(
                 new GroupForbidden.Answer("g", "T", true).encode(),
@@ -212,8 +211,8 @@ class AdminAgreementTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // Its tools still speak this body, whatever they think of it.
-    void howFarTheMembersOfAGroupAre() {
+    @SuppressWarnings("deprecation") // Apache RocketMQ's tools still use this deprecated body.
+    void consumerOffsetsOfGroupMembers() {
         var queue = new org.apache.rocketmq.common.message.MessageQueue("T", "b", 1);
         GetConsumerStatusBody client = new GetConsumerStatusBody();
         client.setMessageQueueTable(Map.of(queue, 5L));

@@ -26,7 +26,7 @@ import org.apache.rocketmq.remoting.protocol.body.GetBrokerMemberGroupResponseBo
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.jspecify.annotations.Nullable;
 
-/** The smaller bodies, each beside the original's class of the same name. */
+/** Compares each of the smaller response bodies with Apache RocketMQ's class of the same name. */
 @Tag(Tags.SCALED)
 class AnswerBodyProperties {
 
@@ -35,8 +35,8 @@ class AnswerBodyProperties {
         var theirs = RemotingSerializable.decode(
                 info.encode(dialect), org.apache.rocketmq.remoting.protocol.body.ClusterInfo.class);
 
-        assertThat(Answers.ours(theirs)).isEqualTo(info);
-        assertThat(ClusterInfo.decode(ByteBuffer.wrap(Answers.theirs(info).encode())))
+        assertThat(Responses.ours(theirs)).isEqualTo(info);
+        assertThat(ClusterInfo.decode(ByteBuffer.wrap(Responses.theirs(info).encode())))
                 .isEqualTo(info);
     }
 
@@ -46,9 +46,9 @@ class AnswerBodyProperties {
 
         var theirs = RemotingSerializable.decode(group.encode(dialect), GetBrokerMemberGroupResponseBody.class);
 
-        assertThat(Answers.ours(theirs)).isEqualTo(group);
+        assertThat(Responses.ours(theirs)).isEqualTo(group);
         assertThat(BrokerMemberGroup.decode(
-                        ByteBuffer.wrap(Answers.theirs(group).encode())))
+                        ByteBuffer.wrap(Responses.theirs(group).encode())))
                 .isEqualTo(group);
     }
 
@@ -57,12 +57,12 @@ class AnswerBodyProperties {
         var theirs = RemotingSerializable.decode(
                 DataVersionCodec.encode(version), org.apache.rocketmq.remoting.protocol.DataVersion.class);
 
-        assertThat(Answers.ours(theirs)).isEqualTo(version);
+        assertThat(Responses.ours(theirs)).isEqualTo(version);
         assertThat(DataVersionCodec.decode(
-                        ByteBuffer.wrap(Answers.theirs(version).encode())))
+                        ByteBuffer.wrap(Responses.theirs(version).encode())))
                 .isEqualTo(version);
         assertThat(DataVersionCodec.encode(version))
-                .isEqualTo(Answers.theirs(version).encode());
+                .isEqualTo(Responses.theirs(version).encode());
     }
 
     @Property(tries = 150)
@@ -71,7 +71,7 @@ class AnswerBodyProperties {
 
         var theirs =
                 RemotingSerializable.decode(list.encode(), org.apache.rocketmq.remoting.protocol.body.TopicList.class);
-        TopicList ours = TopicList.decode(ByteBuffer.wrap(Answers.theirs(list).encode()));
+        TopicList ours = TopicList.decode(ByteBuffer.wrap(Responses.theirs(list).encode()));
 
         assertThat(theirs.getTopicList()).isEqualTo(names);
         assertThat(theirs.getBrokerAddr()).isEqualTo(address);

@@ -25,7 +25,7 @@ import org.apache.rocketmq.remoting.protocol.header.namesrv.RegisterBrokerRespon
 import org.apache.rocketmq.remoting.protocol.header.namesrv.WipeWritePermOfBrokerResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of answers, each record beside the original's header class. */
+/** Compares the header fields of each response with Apache RocketMQ's header class. */
 @Tag(Tags.SCALED)
 class AnswerFieldProperties {
 

@@ -10,8 +10,8 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a frame says, whichever side read it. What the original tells apart in memory alone is the same here: no
- * table of fields and an empty one, a field that is null and none, no body and an empty one.
+ * The content of a frame, whichever side decoded it. It ignores distinctions that exist only in Apache RocketMQ's
+ * memory: a missing and an empty field table, a null and a missing field, a missing and an empty body.
  */
 record Frame(
         int code,
@@ -65,7 +65,7 @@ record Frame(
         return new Frame(code, language, version, opaque, flags, other, ext, body);
     }
 
-    /** The same frame with another correlation number. */
+    /** The same frame with another opaque. */
     Frame withOpaque(int other) {
         return new Frame(code, language, version, other, flags, remark, ext, body);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where frames of the two sides meet a limit, or are read differently on purpose. */
+/** Tests frames at the limits of either side, and those that are decoded differently on purpose. */
 class FrameEdgesTest {
     private static final int HEADER_AT = 8;
     private static final int LANGUAGE_AT = 10;
@@ -45,10 +45,10 @@ class FrameEdgesTest {
         assertThat(io.pharos.protocol.frame.SerializeType.values()).hasSameSizeAs(SerializeType.values());
     }
 
-    /** The original loses the upper half of the code. */
+    /** Apache RocketMQ loses the upper half of the code. */
     @ParameterizedTest
     @ValueSource(ints = {32_768, 200_050, -32_769, Integer.MAX_VALUE})
-    void aCodeOverSixteenBitsIsWrittenAsJsonByUsAndCutOffByTheOriginal(int code) throws Exception {
+    void aCodeOverSixteenBitsIsWrittenAsJsonByUsAndCutOffByApache(int code) throws Exception {
         Frame frame = frame(code, "why", Map.of("k", "v"));
 
         RemotingCommand ours = Wire.readByThem(Wire.writtenByUs(Wire.ours(frame), SerializeType.ROCKETMQ));
@@ -86,7 +86,7 @@ class FrameEdgesTest {
                 .isEqualTo(expected);
     }
 
-    /** The original keeps such a field with null for its value, which no look-up tells from an absent one. */
+    /** Apache RocketMQ keeps such a field with a null value, which a lookup cannot distinguish from a missing field. */
     @Test
     void anEmptyValueIsAbsentInTheBinaryForm() throws Exception {
         Frame frame = frame(10, null, Map.of("empty", "", "k", "v"));
@@ -102,7 +102,7 @@ class FrameEdgesTest {
                 .isEqualTo(frame);
     }
 
-    /** The original has a null name for it, which no header class asks for. */
+    /** Apache RocketMQ decodes it with a null name, which no header class reads. */
     @Test
     void anEmptyNameIsLeftOutOfTheBinaryFormByUs() throws Exception {
         Frame frame = frame(10, null, Map.of("", "nameless", "k", "v"));
@@ -114,9 +114,9 @@ class FrameEdgesTest {
         assertThat(theirs.getExtFields()).containsEntry(null, "nameless").containsEntry("k", "v");
     }
 
-    /** A fault of its JSON library, which meets the original's own frames as well; values are not affected. */
+    /** A bug in its JSON library, which also affects Apache RocketMQ's own frames. Values are not affected. */
     @Test
-    void theOriginalCannotReadANameThatHasBothAnEscapeAndAFourByteCharacter() throws Exception {
+    void apacheCannotReadANameThatHasBothAnEscapeAndAFourByteCharacter() throws Exception {
         Frame frame = frame(10, "\"\uD83D\uDE00", Map.of("\"\uD83D\uDE00", "\"\uD83D\uDE00"));
         byte[] theirs = Wire.writtenByThem(Wire.theirs(frame, SerializeType.JSON));
 
@@ -139,9 +139,9 @@ class FrameEdgesTest {
                 .isEqualTo("last");
     }
 
-    /** A name that one of the next releases brings must not cost the frame. */
+    /** A language name from a future release must not make the frame invalid. */
     @Test
-    void anUnknownLanguageIsOtherHereAndNullInTheOriginal() throws Exception {
+    void anUnknownLanguageIsOtherHereAndNullInApache() throws Exception {
         byte[] binary = Wire.writtenByThem(Wire.theirs(frame(10, null, Map.of()), SerializeType.ROCKETMQ));
         binary[LANGUAGE_AT] = 99;
         byte[] json = json("{\"code\":10,\"flag\":0,\"language\":\"COBOL\",\"opaque\":1,\"version\":513}");
@@ -168,7 +168,7 @@ class FrameEdgesTest {
         Frame theirs = Frame.of(Wire.readByThem(frame));
         Frame ours = Frame.of(Wire.readByUs(frame));
 
-        // An absent opaque is a number of its own to the original, drawn from a counter.
+        // Apache RocketMQ replaces a missing opaque with a number from a counter.
         int opaque = header.contains("opaque") ? theirs.opaque() : 0;
         assertThat(ours).isEqualTo(theirs.withOpaque(opaque));
     }

@@ -20,12 +20,12 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Command} and the original's {@link RemotingCommand}, in both header forms and both directions. */
+/** {@link Command} and Apache RocketMQ's {@link RemotingCommand}, in both header forms and both directions. */
 @Tag(Tags.SCALED)
 class FrameProperties {
 
     @Property(tries = 300)
-    void theOriginalReadsOurFrames(@ForAll("frames") Frame frame, @ForAll SerializeType type) throws Exception {
+    void apacheReadsOurFrames(@ForAll("frames") Frame frame, @ForAll SerializeType type) throws Exception {
         byte[] bytes = Wire.writtenByUs(Wire.ours(frame), type);
 
         RemotingCommand read = Wire.readByThem(bytes);
@@ -35,7 +35,7 @@ class FrameProperties {
     }
 
     @Property(tries = 300)
-    void weReadTheFramesOfTheOriginal(@ForAll("frames") Frame frame, @ForAll SerializeType type) throws Exception {
+    void weReadTheFramesOfApache(@ForAll("frames") Frame frame, @ForAll SerializeType type) throws Exception {
         byte[] whole = Wire.writtenByThem(Wire.theirs(frame, type));
         byte[] piped = Wire.writtenByTheirPipeline(Wire.theirs(frame, type));
 
@@ -44,7 +44,7 @@ class FrameProperties {
     }
 
     @Property(tries = 200)
-    void bothKnowRequestsAnswersAndOneWayRequestsByTheSameBits(@ForAll("frames") Frame frame) {
+    void bothUseTheSameFlagsForRequestsResponsesAndOneWay(@ForAll("frames") Frame frame) {
         RemotingCommand theirs = Wire.theirs(frame, SerializeType.JSON);
         Command ours = Wire.ours(frame);
 
@@ -61,7 +61,7 @@ class FrameProperties {
     }
 
     @Property(tries = 150)
-    void theOriginalLeavesOutFieldsWithoutValue(
+    void apacheLeavesOutFieldsWithoutValue(
             @ForAll("frames") Frame frame, @ForAll("fields") String name, @ForAll SerializeType type) throws Exception {
         Map<String, @Nullable String> withNull = new HashMap<>(frame.ext());
         withNull.put(name, null);

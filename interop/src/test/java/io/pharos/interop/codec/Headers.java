@@ -16,18 +16,18 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.jspecify.annotations.Nullable;
 
-/** The original's header classes, written and read by its own code, and our fields, written and read by ours. */
+/** Apache RocketMQ's header classes, written and read by its own code, and our fields, written and read by ours. */
 final class Headers {
     private Headers() {}
 
-    /** What the original makes of fields that we send. */
+    /** Decodes the fields that Pharos sends with Apache RocketMQ's code. */
     static <T extends CommandCustomHeader> T readByThem(ExtFields ext, Class<T> header, SerializeType type)
             throws RemotingCommandException {
         byte[] frame = Wire.writtenByUs(Command.request(1, 1, ext, Command.NO_BODY), type);
         return Wire.readByThem(frame).decodeCommandCustomHeader(header);
     }
 
-    /** What we receive of a header that the original sends. */
+    /** Returns the fields that Pharos receives for a header that Apache RocketMQ sends. */
     static Command readByUs(CommandCustomHeader header, SerializeType type) throws MalformedFrame {
         RemotingCommand command = RemotingCommand.createRequestCommand(1, header);
         command.setSerializeTypeCurrentRPC(type);
@@ -52,7 +52,7 @@ final class Headers {
         return fields;
     }
 
-    /** Names of the fields without which the original holds a header for damaged. */
+    /** The names of the fields that Apache RocketMQ treats as mandatory. */
     static List<String> mandatory(Class<? extends CommandCustomHeader> header) {
         return all(header).stream()
                 .filter(field -> field.isAnnotationPresent(CFNotNull.class))

@@ -28,21 +28,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The files of the key index: what one writes, the other reads. */
+/** Each side reads the key index files that the other writes. */
 class IndexFileAgreementTest {
     private static final Host HOST = Host.parse("10.0.0.1:10911");
     private static final KeyIndexSettings INDEX = new KeyIndexSettings(true, 50, 1000);
     private static final int MESSAGES = 120;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ManualClock clock = new ManualClock();
     private final List<Appended> stored = new ArrayList<>();
 
     private MessageStore open(KeyIndexSettings index) throws IOException {
         StoreSettings settings =
-                StoreSettings.in(folder, HOST).withSizes(1 << 20, 100).withKeyIndex(index);
+                StoreSettings.in(directory, HOST).withSizes(1 << 20, 100).withKeyIndex(index);
         return MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 30, clock, (topic, queue, next) -> {});
     }
 
@@ -67,7 +67,7 @@ class IndexFileAgreementTest {
         }
     }
 
-    /** Gives an index of the original's all that it gives its own of 5.5.0. */
+    /** Adds to an Apache RocketMQ index everything that release 5.5.0 adds to its own. */
     private void fill(TheirIndexFile theirs) throws ReflectiveOperationException {
         for (int i = 0; i < MESSAGES; i++) {
             Appended message = stored.get(i);
@@ -79,7 +79,7 @@ class IndexFileAgreementTest {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("index"))) {
+        try (Stream<Path> files = Files.list(directory.resolve("index"))) {
             return files.toList();
         }
     }
@@ -94,7 +94,7 @@ class IndexFileAgreementTest {
 
     @ParameterizedTest
     @EnumSource
-    void theOriginalFindsWhatWeIndexed(Release release) throws Exception {
+    void apacheFindsWhatWeIndexed(Release release) throws Exception {
         try (MessageStore store = open(INDEX)) {
             fill(store);
         }
@@ -111,7 +111,7 @@ class IndexFileAgreementTest {
             assertThat(theirs.find("Topic#u5", 1000))
                     .containsExactly(stored.get(5).physicalOffset(0));
         }
-        Path same = folder.resolve("20260101000000000");
+        Path same = directory.resolve("20260101000000000");
         try (TheirIndexFile theirs = new TheirIndexFile(release, same, INDEX.hashSlots(), INDEX.fileEntries())) {
             fill(theirs);
         }
@@ -120,11 +120,11 @@ class IndexFileAgreementTest {
 
     @ParameterizedTest
     @EnumSource
-    void weFindWhatTheOriginalIndexed(Release release) throws Exception {
+    void weFindWhatApacheIndexed(Release release) throws Exception {
         try (MessageStore store = open(INDEX.disabled())) {
             fill(store);
         }
-        Path file = folder.resolve("index").resolve("20260101000000000");
+        Path file = directory.resolve("index").resolve("20260101000000000");
         try (TheirIndexFile theirs = new TheirIndexFile(release, file, INDEX.hashSlots(), INDEX.fileEntries())) {
             fill(theirs);
         }

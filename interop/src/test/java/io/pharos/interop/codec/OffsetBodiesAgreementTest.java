@@ -35,7 +35,7 @@ import org.apache.rocketmq.remoting.protocol.body.QueryConsumeTimeSpanBody;
 import org.apache.rocketmq.remoting.protocol.body.QueryCorrectionOffsetBody;
 import org.apache.rocketmq.remoting.protocol.body.ResetOffsetBody;
 
-/** The bodies about offsets and queues: the original reads ours, and what it writes of that is what we wrote. */
+/** Apache RocketMQ decodes our offset and queue bodies, and encodes them back to what we wrote. */
 @Tag(Tags.SCALED)
 class OffsetBodiesAgreementTest {
 

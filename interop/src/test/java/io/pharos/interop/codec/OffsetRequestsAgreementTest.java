@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The requests about offsets and queues, and the fields of their answers, beside the original's header classes. */
+/** Compares the offset and queue requests, and their response fields, with Apache RocketMQ's header classes. */
 class OffsetRequestsAgreementTest {
 
     static Stream<Arguments> requests() {
@@ -82,8 +82,7 @@ class OffsetRequestsAgreementTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void theOriginalReadsOurRequestAndWeReadWhatItWritesOfIt(
-            Request request, Class<? extends CommandCustomHeader> theirs) throws Exception {
+    void requestRoundTripsThroughApache(Request request, Class<? extends CommandCustomHeader> theirs) throws Exception {
         for (SerializeType type : SerializeType.values()) {
             CommandCustomHeader read = Headers.readByThem(request.toExt(), theirs, type);
 
@@ -93,7 +92,7 @@ class OffsetRequestsAgreementTest {
         }
     }
 
-    static Stream<Arguments> answers() {
+    static Stream<Arguments> responses() {
         return Stream.of(
                 Arguments.of(new QueryConsumerOffset.Answer(7).toExt(), QueryConsumerOffsetResponseHeader.class),
                 Arguments.of(new SearchOffsetByTimestamp.Answer(7).toExt(), SearchOffsetResponseHeader.class),
@@ -106,9 +105,10 @@ class OffsetRequestsAgreementTest {
 
     @ParameterizedTest
     @MethodSource("answers")
-    void theOriginalReadsOurAnswers(ExtFields answer, Class<? extends CommandCustomHeader> theirs) throws Exception {
+    void apacheReadsOurResponses(ExtFields response, Class<? extends CommandCustomHeader> theirs) throws Exception {
         for (SerializeType type : SerializeType.values()) {
-            assertThat(Headers.fields(Headers.readByThem(answer, theirs, type))).isEqualTo(Headers.fields(answer));
+            assertThat(Headers.fields(Headers.readByThem(response, theirs, type)))
+                    .isEqualTo(Headers.fields(response));
         }
     }
 }

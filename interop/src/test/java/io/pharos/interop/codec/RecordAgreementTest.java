@@ -22,18 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Records of the log in both formats: the original's consumers read ours. */
+/** Records of the log in both formats: Apache RocketMQ's consumers read ours. */
 class RecordAgreementTest {
     private static final Host HOST = Host.parse("10.0.0.1:10911");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({"1, false", "127, false", "128, true", "255, true"})
-    void theOriginalReadsARecordWhateverTheLengthOfItsTopic(int length, boolean isLong) throws Exception {
+    void apacheReadsARecordWhateverTheLengthOfItsTopic(int length, boolean isLong) throws Exception {
         String topic = "t".repeat(length);
-        StoreSettings settings = StoreSettings.in(folder, HOST).withSizes(1 << 20, 100);
+        StoreSettings settings = StoreSettings.in(directory, HOST).withSizes(1 << 20, 100);
         try (MessageStore store = MessageStore.open(
                 settings, ReadLimits.DEFAULT, 1 << 30, new ManualClock(), (name, queue, next) -> {})) {
             for (String body : new String[] {"first", "second"}) {

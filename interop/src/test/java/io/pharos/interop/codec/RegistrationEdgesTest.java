@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where registrations of the two sides meet a limit, or are read differently on purpose. */
+/** Tests registrations at the limits of either side, and those that are decoded differently on purpose. */
 class RegistrationEdgesTest {
     private static final MQVersion.Version V5 = MQVersion.Version.V5_5_0;
 
@@ -34,9 +34,9 @@ class RegistrationEdgesTest {
                 .isEqualTo(MQVersion.Version.V3_0_11);
     }
 
-    /** The original parts a line at every blank and drops the attributes, which no longer parse. */
+    /** Apache RocketMQ splits a line at every space and drops the attributes, which no longer parse. */
     @Test
-    void attributesWithBlanksAreLostInTheOriginalAndKeptHere() throws IOException {
+    void attributesWithBlanksAreLostInApacheAndKeptHere() throws IOException {
         Registration registration = registration(topic("T", Map.of("note", "two words")));
         byte[] theirs = Registrations.theirs(registration).encode(true);
 
@@ -57,7 +57,7 @@ class RegistrationEdgesTest {
         assertThat(decode(body.encode(false)).topics()).containsValue(topic("T", Map.of()));
     }
 
-    /** Brokers know more of their mappings than the name server wants. */
+    /** Brokers send more mapping details than the name server needs. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theDetailsOfMappingsAreSkipped(boolean compress) {
@@ -71,9 +71,9 @@ class RegistrationEdgesTest {
         assertThat(decode(body.encode(compress))).isEqualTo(registration);
     }
 
-    /** The original hands the null on to its route table. */
+    /** Apache RocketMQ passes the null on to its route table. */
     @Test
-    void aNullTableIsRefusedByUsAndNullInTheOriginal() throws IOException {
+    void aNullTableIsRefusedByUsAndNullInApache() throws IOException {
         byte[] body = "{\"topicConfigSerializeWrapper\":null}".getBytes(StandardCharsets.US_ASCII);
 
         assertThat(RegisterBrokerBody.decode(body, false, V5).getTopicConfigSerializeWrapper())
@@ -83,9 +83,11 @@ class RegistrationEdgesTest {
                 .hasMessageContaining("topicConfigSerializeWrapper is null");
     }
 
-    /** A filter type of a release to come must not cost the whole registration, as its deflated form does there. */
+    /**
+     * A future filter type must not invalidate the whole registration, as it does in Apache RocketMQ's deflated form.
+     */
     @Test
-    void anUnknownFilterTypeIsKeptHereAndNotReadByTheOriginal() throws IOException {
+    void anUnknownFilterTypeIsKeptHereAndNotReadByApache() throws IOException {
         TopicConfig topic = new TopicConfig("T", 1, 1, 6, 0, false, "NEXT_TAG", Map.of());
         byte[] plain = RegistrationCodec.encodePlain(registration(topic), 1);
         byte[] deflated = RegistrationCodec.encodeDeflated(registration(topic), true);

@@ -29,7 +29,7 @@ import org.apache.rocketmq.remoting.protocol.body.TopicConfigSerializeWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link RegistrationCodec} with {@link Registration}, and the original's {@link RegisterBrokerBody} and, for peers
+ * {@link RegistrationCodec} with {@link Registration}, and Apache RocketMQ's {@link RegisterBrokerBody} and, for peers
  * before 3.0.11, {@link TopicConfigSerializeWrapper}.
  */
 @Tag(Tags.SCALED)
@@ -39,7 +39,7 @@ class RegistrationProperties {
     private static final int LEGACY = RegistrationCodec.FIRST_FULL_VERSION - 1;
 
     @Property(tries = 100)
-    void theOriginalReadsOurPlainForm(@ForAll("registrations") Registration registration, @ForAll long millis)
+    void apacheReadsOurPlainForm(@ForAll("registrations") Registration registration, @ForAll long millis)
             throws IOException {
         byte[] body = RegistrationCodec.encodePlain(registration, millis);
 
@@ -51,14 +51,14 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
-    void weReadThePlainFormOfTheOriginal(@ForAll("registrations") Registration registration) {
+    void weReadThePlainFormOfApache(@ForAll("registrations") Registration registration) {
         byte[] body = Registrations.theirs(registration).encode(false);
 
         assertThat(decode(Command.VERSION, false, body)).isEqualTo(registration);
     }
 
     @Property(tries = 100)
-    void theOriginalReadsOurDeflatedForm(@ForAll("registrations") Registration registration) throws IOException {
+    void apacheReadsOurDeflatedForm(@ForAll("registrations") Registration registration) throws IOException {
         byte[] fromV5 = RegistrationCodec.encodeDeflated(registration, true);
         byte[] fromV4 = RegistrationCodec.encodeDeflated(registration, false);
         Registration expected = Registrations.carriedByLines(registration);
@@ -70,7 +70,7 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
-    void weReadTheDeflatedFormOfTheOriginalWhateverTheHeaderSays(
+    void weReadTheDeflatedFormOfApacheWhateverTheHeaderSays(
             @ForAll("registrations") Registration registration, @ForAll boolean compressed) {
         byte[] body = Registrations.theirs(registration).encode(true);
 
@@ -78,7 +78,7 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
-    void theOriginalReadsOurLegacyForm(@ForAll("registrations") Registration registration) {
+    void apacheReadsOurLegacyForm(@ForAll("registrations") Registration registration) {
         byte[] body = RegistrationCodec.encodeLegacy(registration);
 
         TopicConfigSerializeWrapper read = RemotingSerializable.decode(body, TopicConfigSerializeWrapper.class);
@@ -87,8 +87,7 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
-    void weReadTheLegacyFormOfTheOriginal(
-            @ForAll("registrations") Registration registration, @ForAll boolean compressed) {
+    void weReadTheLegacyFormOfApache(@ForAll("registrations") Registration registration, @ForAll boolean compressed) {
         byte[] body = Registrations.theirsLegacy(registration).encode();
 
         assertThat(decode(LEGACY, compressed, body)).isEqualTo(Registrations.legacy(registration));
@@ -99,9 +98,9 @@ class RegistrationProperties {
         assertThat(BodyCrc.of(ByteBuffer.wrap(body))).isEqualTo(UtilAll.crc32(body));
     }
 
-    /** Only the time of sending, which the original stamps into the mappings' version, may differ. */
+    /** Only the time of sending, which Apache RocketMQ stamps into the mappings' version, may differ. */
     @Property(tries = 100)
-    void theNextRegistrationOfTheOriginalIsKnownForTheSame(
+    void repeatedApacheRegistrationIsRecognizedAsUnchanged(
             @ForAll("registrations") Registration registration,
             @ForAll @LongRange(min = 1_000_000_000_000L, max = 9_999_999_999_999L) long first,
             @ForAll @LongRange(min = 1_000_000_000_000L, max = 9_999_999_999_999L) long second) {
@@ -116,7 +115,7 @@ class RegistrationProperties {
     }
 
     @Property(tries = 100)
-    void aChangedRegistrationOfTheOriginalIsReadRightByItsDifferences(
+    void changedApacheRegistrationIsDecodedIncrementally(
             @ForAll("registrations") Registration known, @ForAll("registrations") Registration other) {
         Map<String, TopicConfig> topics = new HashMap<>(known.topics());
         topics.putAll(other.topics());

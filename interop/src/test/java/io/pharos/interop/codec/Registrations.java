@@ -82,7 +82,7 @@ final class Registrations {
         ConcurrentMap<String, org.apache.rocketmq.common.TopicConfig> topics = new ConcurrentHashMap<>();
         registration.topics().forEach((name, topic) -> topics.put(name, theirs(topic)));
         wrapper.setTopicConfigTable(topics);
-        wrapper.setDataVersion(Answers.theirs(registration.dataVersion()));
+        wrapper.setDataVersion(Responses.theirs(registration.dataVersion()));
     }
 
     private static Registration ours(
@@ -91,7 +91,7 @@ final class Registrations {
             @Nullable List<String> filterServers) {
         Map<String, TopicConfig> topics = new TreeMap<>();
         wrapper.getTopicConfigTable().forEach((name, topic) -> topics.put(name, ours(topic)));
-        return new Registration(Answers.ours(wrapper.getDataVersion()), topics, mappings, filterServers);
+        return new Registration(Responses.ours(wrapper.getDataVersion()), topics, mappings, filterServers);
     }
 
     private static org.apache.rocketmq.common.TopicConfig theirs(TopicConfig topic) {

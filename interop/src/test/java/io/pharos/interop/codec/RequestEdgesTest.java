@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** That no request is forgotten, and where the two sides read one differently on purpose. */
+/** Checks that every request is covered, and tests those that are decoded differently on purpose. */
 class RequestEdgesTest {
     private static final List<RequestPair> PAIRS = RequestPair.ALL;
 
@@ -39,7 +39,7 @@ class RequestEdgesTest {
     }
 
     @Test
-    void codesAndNamesAreTheOriginals() throws ReflectiveOperationException {
+    void codesAndNamesMatchApache() throws ReflectiveOperationException {
         for (RequestSpec<?> spec : NameServerRequests.ALL) {
             assertThat(RequestCode.class.getField(spec.name()).getInt(null))
                     .as(spec.name())
@@ -56,10 +56,10 @@ class RequestEdgesTest {
         }
     }
 
-    /** The original logs the missing field and goes on with null. */
+    /** Apache RocketMQ logs the missing field and continues with null. */
     @ParameterizedTest
     @FieldSource("PAIRS")
-    void aMissingMandatoryFieldIsRefusedByUsAndNullInTheOriginal(RequestPair pair) throws Exception {
+    void aMissingMandatoryFieldIsRefusedByUsAndNullInApache(RequestPair pair) throws Exception {
         for (String missing : Headers.mandatory(pair.theirs())) {
             Map<String, String> fields = new HashMap<>();
             Headers.mandatory(pair.theirs()).forEach(name -> fields.put(name, "1"));
@@ -81,9 +81,9 @@ class RequestEdgesTest {
         }
     }
 
-    /** The binary form cannot tell it from an absent one, for which the original takes null. */
+    /** The binary form cannot distinguish it from a missing value, which Apache RocketMQ decodes as null. */
     @Test
-    void anEmptyValueInTheBinaryFormIsRefusedByUsAndNullInTheOriginal() throws Exception {
+    void anEmptyValueInTheBinaryFormIsRefusedByUsAndNullInApache() throws Exception {
         PutKvConfig request = new PutKvConfig("n", "k", "");
         PutKVConfigRequestHeader header = new PutKVConfigRequestHeader();
         header.setNamespace("n");
@@ -103,7 +103,7 @@ class RequestEdgesTest {
 
     /** Its hook puts them into the table of fields; no header class knows them. */
     @Test
-    void zonesHaveTheNamesOfTheOriginalsHook() {
+    void zoneFieldsMatchApachesHook() {
         ExtFields ext = ExtFields.builder()
                 .put("topic", "T")
                 .put(MixAll.ZONE_MODE, "true")

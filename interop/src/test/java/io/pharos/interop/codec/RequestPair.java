@@ -48,15 +48,14 @@ import org.apache.rocketmq.remoting.protocol.header.namesrv.UnRegisterBrokerRequ
 import org.apache.rocketmq.remoting.protocol.header.namesrv.WipeWritePermOfBrokerRequestHeader;
 
 /**
- * A request of ours and the original's header class for it.
+ * A request of ours and Apache RocketMQ's header class for it.
  *
- * @param ours wire identity
- * @param theirs header class
- * @param unread fields of theirs that we do not read
- * @param besides fields of ours that the original reads from the frame, not through the class, with what we send when
- *     nothing is said
- * @param optional fields that theirs calls mandatory and we do not, or that both default, with what we take them for;
- *     an empty text stands for absent
+ * @param ours the Pharos request
+ * @param theirs Apache RocketMQ's header class
+ * @param unread its fields that Pharos does not read
+ * @param besides Pharos fields that Apache RocketMQ reads from the frame instead of the class, with their defaults
+ * @param optional fields that only Apache RocketMQ marks as mandatory, or that have a default on both sides, with
+ *     Pharos's default; an empty string means absent
  */
 record RequestPair(
         RequestSpec<?> ours,
@@ -95,7 +94,7 @@ record RequestPair(
                             "electionPriority")),
             pair(NotifyMinBrokerIdChange.SPEC, NotifyMinBrokerIdChangeRequestHeader.class));
 
-    /** Requests for which the original has no header class: they have no fields. */
+    /** Requests for which Apache RocketMQ has no header class: they have no fields. */
     static final List<RequestSpec<?>> WITHOUT_FIELDS = List.of(
             GetBrokerClusterInfo.SPEC,
             GetAllTopicList.SPEC,

@@ -21,12 +21,12 @@ import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 
-/** The fields of {@link NameServerRequests}, each request beside the original's header class: {@link RequestPair}. */
+/** Compares the fields of {@link NameServerRequests} with Apache RocketMQ's header classes; see {@link RequestPair}. */
 @Tag(Tags.SCALED)
 class RequestProperties {
 
     @Property(tries = 300)
-    void theOriginalReadsOurRequests(@ForAll("requests") Request request, @ForAll SerializeType type) throws Exception {
+    void apacheReadsOurRequests(@ForAll("requests") Request request, @ForAll SerializeType type) throws Exception {
         RequestPair pair = RequestPair.of(request.spec());
         Map<String, String> expected = Headers.fields(request.toExt());
         expected.keySet().removeAll(List.of(MixAll.ZONE_MODE, MixAll.ZONE_NAME, "revision"));
@@ -37,7 +37,7 @@ class RequestProperties {
     }
 
     @Property(tries = 300)
-    void weReadTheRequestsOfTheOriginal(
+    void weReadTheRequestsOfApache(
             @ForAll("headers") Tuple2<RequestPair, CommandCustomHeader> header, @ForAll SerializeType type)
             throws Exception {
         RequestPair pair = header.get1();

@@ -22,12 +22,12 @@ import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 import org.apache.rocketmq.remoting.protocol.statictopic.TopicQueueMappingInfo;
 
-/** {@link RouteCodec} with {@link TopicRoute}, and the original's {@link TopicRouteData}, in both dialects. */
+/** {@link RouteCodec} with {@link TopicRoute}, and Apache RocketMQ's {@link TopicRouteData}, in both dialects. */
 @Tag(Tags.SCALED)
 class RouteBodyProperties {
 
     @Property(tries = 150)
-    void theOriginalReadsOurRoutes(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
+    void apacheReadsOurRoutes(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
         byte[] body = RouteCodec.encode(route, dialect);
 
         TopicRouteData read = RemotingSerializable.decode(body, TopicRouteData.class);
@@ -37,7 +37,7 @@ class RouteBodyProperties {
     }
 
     @Property(tries = 150)
-    void weReadTheRoutesOfTheOriginal(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
+    void weReadTheRoutesOfApache(@ForAll("routes") TopicRoute route, @ForAll JsonDialect dialect) {
         byte[] body = encode(Routes.theirs(route), dialect);
 
         assertThat(RouteCodec.decode(ByteBuffer.wrap(body))).isEqualTo(route);
@@ -59,7 +59,7 @@ class RouteBodyProperties {
 
     /** Passing a mapping on without its scope means the same to every client, because they all assume the default. */
     @Example
-    void aMappingWithoutScopeHasTheDefaultInTheOriginalAndStaysWithoutHere() {
+    void aMappingWithoutScopeHasTheDefaultInApacheAndStaysWithoutHere() {
         QueueMapping mapping = new QueueMapping("St", null, 1, "b", 1, false, new TreeMap<>());
         TopicRoute route = new TopicRoute(List.of(), List.of(), Map.of(), null, Map.of("b", mapping));
         byte[] body = RouteCodec.encode(route, JsonDialect.STANDARD);
@@ -77,7 +77,9 @@ class RouteBodyProperties {
         return Values.routes();
     }
 
-    /** As the original's name server answers a client that wants standard JSON, and one that does not say. */
+    /**
+     * Encodes as Apache RocketMQ's name server does for a client that requests standard JSON, or for one that does not.
+     */
     private static byte[] encode(TopicRouteData route, JsonDialect dialect) {
         return switch (dialect) {
             case STANDARD ->

@@ -3,7 +3,7 @@ package io.pharos.interop.codec;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
-/** Generated texts: what is usual, and whatever JSON or UTF-8 treats in a way of its own. */
+/** Generates ordinary strings, and strings that JSON or UTF-8 treats specially. */
 final class Texts {
     private Texts() {}
 
@@ -38,7 +38,7 @@ final class Texts {
         return Arbitraries.oneOf(plain, special, control).list().ofMaxSize(6).map(parts -> String.join("", parts));
     }
 
-    /** Names of members, never empty: those that the original can read, see {@code FrameEdgesTest}. */
+    /** Names of members, never empty: those that Apache RocketMQ can read, see {@code FrameEdgesTest}. */
     static Arbitrary<String> keys() {
         return filled().filter(text -> text.chars().noneMatch(unit -> Character.isSurrogate((char) unit)));
     }
@@ -53,7 +53,7 @@ final class Texts {
         return any().filter(text -> !text.isBlank());
     }
 
-    /** Names of topics: no blanks, which part the lines of the deflated registration. */
+    /** Topic names without spaces, which separate the fields in the lines of a deflated registration. */
     static Arbitrary<String> topics() {
         return Arbitraries.strings()
                 .alpha()

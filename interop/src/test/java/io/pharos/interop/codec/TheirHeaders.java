@@ -10,7 +10,7 @@ import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.annotation.CFNotNull;
 import org.jspecify.annotations.Nullable;
 
-/** Generated values of any header class of the original: each field by its type, null where it may be. */
+/** Generated values of any header class of Apache RocketMQ: each field by its type, null where it may be. */
 final class TheirHeaders {
     private static final double ABSENT = 0.3;
 
@@ -30,7 +30,7 @@ final class TheirHeaders {
         return always ? values : values.injectNull(ABSENT);
     }
 
-    /** Within the ranges that we accept; what lies outside is refused by name, as tests of the requests say. */
+    /** Stays within the ranges that Pharos accepts. The request tests cover the rejection of other values. */
     private static Arbitrary<?> arbitrary(Field field) {
         return switch (field.getName()) {
             case "brokerId" -> Arbitraries.longs().greaterOrEqual(-1);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An index file in the hands of the original's own class, which sees nothing of the classes of this test. */
+/** An index file opened with Apache RocketMQ's own class, in an isolated class loader. */
 final class TheirIndexFile implements AutoCloseable {
     private final URLClassLoader classes;
     private final Object file;
@@ -25,7 +25,7 @@ final class TheirIndexFile implements AutoCloseable {
         classes = new URLClassLoader(jars.toArray(new URL[0]), ClassLoader.getPlatformClassLoader());
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // Its logging looks for itself there.
+        // Its logging loads itself through the context class loader.
         thread.setContextClassLoader(classes);
         try {
             file = classes.loadClass("org.apache.rocketmq.store.index.IndexFile")
@@ -36,7 +36,7 @@ final class TheirIndexFile implements AutoCloseable {
         }
     }
 
-    /** Takes over what the file says. */
+    /** Loads the existing content of the file. */
     void load() throws ReflectiveOperationException {
         Object unused = call("load");
     }
@@ -47,9 +47,9 @@ final class TheirIndexFile implements AutoCloseable {
     }
 
     /** Offsets of messages with a key, the last one first. */
-    List<Long> find(String key, int most) throws ReflectiveOperationException {
+    List<Long> find(String key, int max) throws ReflectiveOperationException {
         List<Long> found = new ArrayList<>();
-        Object unused = call("selectPhyOffset", found, key, most, 0L, Long.MAX_VALUE);
+        Object unused = call("selectPhyOffset", found, key, max, 0L, Long.MAX_VALUE);
         return found;
     }
 

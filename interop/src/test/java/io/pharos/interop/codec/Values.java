@@ -28,7 +28,7 @@ final class Values {
         return Combinators.combine(numbers, numbers, numbers).as(DataVersion::new);
     }
 
-    /** Mappings that say their scope: without one the original assumes its default. */
+    /** Mappings with an explicit scope, because Apache RocketMQ otherwise assumes its default. */
     static Arbitrary<QueueMapping> mappings() {
         Arbitrary<Integer> numbers = Arbitraries.integers();
         return Combinators.combine(
@@ -78,7 +78,7 @@ final class Values {
         return Arbitraries.maps(Texts.keys(), Texts.any()).ofMaxSize(4).map(TreeMap::new);
     }
 
-    /** Registrations that every form can carry, but for flags, order, mappings and filters that some have no place for. */
+    /** Registrations for every encoding, although some encodings drop flags, order, mappings and filters. */
     static Arbitrary<Registration> registrations() {
         return Combinators.combine(
                         dataVersions(),
@@ -102,7 +102,7 @@ final class Values {
                 .as(TopicConfig::new);
     }
 
-    /** Without blanks: with them the original loses all of a topic's attributes in the deflated form. */
+    /** Without blanks: with them Apache RocketMQ loses all of a topic's attributes in the deflated form. */
     private static Arbitrary<Map<String, String>> attributes() {
         return Arbitraries.maps(
                         Texts.keys().filter(key -> key.indexOf(' ') < 0),

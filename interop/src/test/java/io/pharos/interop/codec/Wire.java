@@ -20,7 +20,7 @@ final class Wire {
 
     private Wire() {}
 
-    /** Our command that says what a frame says. */
+    /** Builds the Pharos command for a frame. */
     static Command ours(Frame frame) {
         return new Command(
                 frame.code(),
@@ -33,7 +33,7 @@ final class Wire {
                 frame.body());
     }
 
-    /** The original's command that says what a frame says. */
+    /** Builds Apache RocketMQ's command for a frame. */
     static RemotingCommand theirs(Frame frame, SerializeType type) {
         RemotingCommand command = RemotingCommand.createRequestCommand(frame.code(), null);
         command.setLanguage(LanguageCode.valueOf(frame.language()));
@@ -55,7 +55,7 @@ final class Wire {
         return bytes(command.encode());
     }
 
-    /** As the original's network pipeline writes it: header into the buffer, then the body. */
+    /** As Apache RocketMQ's network pipeline writes it: header into the buffer, then the body. */
     static byte[] writtenByTheirPipeline(RemotingCommand command) {
         ByteBuf buffer = Unpooled.buffer();
         command.fastEncodeHeader(buffer);

@@ -1,6 +1,6 @@
 /**
- * Our codecs against the original's, in this process: what one side writes the other reads as the same value, over
- * generated values. Each class of properties pairs our type with the original's.
+ * Compares the Pharos codecs with Apache RocketMQ's in one process: each side must decode what the other encodes, for
+ * generated values. Each property class pairs a Pharos type with its Apache RocketMQ counterpart.
  */
 @NullMarked
 package io.pharos.interop.codec;

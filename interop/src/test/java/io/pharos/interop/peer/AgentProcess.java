@@ -18,23 +18,23 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** This side of an agent: one order at a time, each with a bound on its time. */
+/** The test's side of an agent process. It runs one command at a time, each with a timeout. */
 final class AgentProcess {
     private static final String MARK = "@agent ";
     private static final int START_SECONDS = 180;
 
     private final ChildJvm child;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
     private final Writer orders;
 
     AgentProcess(ChildJvm child) {
         this.child = child;
-        this.answers = child.process().inputReader(UTF_8);
+        this.responses = child.process().inputReader(UTF_8);
         this.orders = child.process().outputWriter(UTF_8);
-        bounded(this::readAnswer, START_SECONDS);
+        bounded(this::readResponse, START_SECONDS);
     }
 
-    /** The words of the answer to an order that must not take longer than the given time. */
+    /** Sends a command and returns the words of its response, which must arrive within the given time. */
     synchronized List<String> order(int seconds, List<String> words) {
         try {
             String line =
@@ -44,14 +44,14 @@ final class AgentProcess {
         } catch (IOException e) {
             throw new UncheckedIOException("the agent is gone; see " + child.folder(), e);
         }
-        return bounded(this::readAnswer, seconds);
+        return bounded(this::readResponse, seconds);
     }
 
-    private List<String> readAnswer() {
+    private List<String> readResponse() {
         try {
-            @Nullable String line = answers.readLine();
+            @Nullable String line = responses.readLine();
             while (line != null && !line.startsWith(MARK)) {
-                line = answers.readLine();
+                line = responses.readLine();
             }
             if (line == null) {
                 throw new IllegalStateException("the agent ended; see " + child.folder());

@@ -6,25 +6,22 @@ import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * A broker in a process of its own, the original's or ours; it keeps port, folder and options when it is restarted. Safe
- * for use by several threads but for {@link #restart}.
+ * An Apache RocketMQ or Pharos broker in its own process. It keeps its port, directory and options across restarts.
+ * Thread-safe, except for {@link #restart}.
  */
 public final class Broker implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
 
-    /** Which broker. */
+    /** The broker implementation. */
     public enum Kind {
-        /** The original, release 5.5.0. */
+        /** Apache RocketMQ 5.5.0. */
         STOCK,
-        /** The original, release 4.9.7. */
+        /** Apache RocketMQ 4.9.7. */
         OLD_STOCK,
-        /** Ours. */
+        /** Pharos. */
         PHAROS;
 
-        /**
-         * The kind that tests of brokers are about: Pharos, or the original with {@code -Dinterop.broker=STOCK}, which
-         * shows what a test says about the original.
-         */
+        /** The kind of broker under test: Pharos, or Apache RocketMQ with {@code -Dinterop.broker=STOCK}. */
         public static Kind subject() {
             return valueOf(System.getProperty("interop.broker", "PHAROS"));
         }
@@ -64,7 +61,7 @@ public final class Broker implements AutoCloseable {
         return child;
     }
 
-    /** Waits until each of the name servers has a route to it by the topic that is named as it is. */
+    /** Waits until each name server lists the broker in the route of the topic with the broker's name. */
     public Broker awaitRegistered(NameServer... servers) {
         for (NameServer server : servers) {
             awaiting(name + " at " + server.address())
@@ -73,7 +70,7 @@ public final class Broker implements AutoCloseable {
         return this;
     }
 
-    /** What awaits something of it, for as long as a start may take on a busy machine, and only while it runs. */
+    /** Returns a wait with a timeout that covers startup on a busy machine. It fails early if the broker exits. */
     public ConditionFactory awaiting(String what) {
         return await(what)
                 .atMost(START)

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** JSON in one order: no list of the name server's answers has a meaningful order, and no object has. */
+/** Puts JSON into a canonical order. Order has no meaning in the lists and objects of name server responses. */
 final class Canonical {
     private Canonical() {}
 

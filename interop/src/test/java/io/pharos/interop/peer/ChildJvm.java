@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A Java process with a class path, a home folder and logs of its own. Its output goes to {@code output.log} and {@code
- * errors.log} in its folder; agents read the output instead. Safe for use by several threads.
+ * A Java process with a class path, a home directory and logs of its own. Its output goes to {@code output.log} and
+ * {@code errors.log} in its directory; agents read the output instead. Safe for use by several threads.
  */
 public final class ChildJvm implements AutoCloseable {
     /** The optimizing compiler and bytecode verification only slow down these short-lived processes. */
@@ -42,7 +42,7 @@ public final class ChildJvm implements AutoCloseable {
      * What to start.
      *
      * @param prefix of the command line; usually empty
-     * @param folder becomes the home and the working folder of the process
+     * @param folder becomes the home and working directory of the process
      */
     record Launch(
             List<String> prefix,
@@ -139,12 +139,12 @@ public final class ChildJvm implements AutoCloseable {
         run("kill", "-STOP", Long.toString(process.pid()));
     }
 
-    /** Lets a frozen process go on ({@code SIGCONT}). */
+    /** Resumes a frozen process ({@code SIGCONT}). */
     public void thaw() {
         run("kill", "-CONT", Long.toString(process.pid()));
     }
 
-    /** Collects garbage in the process and answers what is used of its heap afterwards, in bytes. */
+    /** Runs a garbage collection in the process and returns the used heap afterwards, in bytes. */
     public long heapAfterCollection() {
         String pid = Long.toString(process.pid());
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -192,7 +192,9 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** The files in its folder. Unlike {@link Files#walk}, this does not fail when the process deletes one meanwhile. */
+    /**
+     * The files in its directory. Unlike {@link Files#walk}, this does not fail when the process deletes one meanwhile.
+     */
     public Stream<Path> files() {
         return filesIn(folder.toFile());
     }

@@ -2,7 +2,9 @@ package io.pharos.interop.peer;
 
 import java.util.List;
 
-/** A process with a release's transactional producer and filtering consumer. See {@code DeferredAgent} for its orders. */
+/**
+ * A process with a release's transactional producer and filtering consumer. See {@code DeferredAgent} for its commands.
+ */
 public final class DeferredClient {
     private static final int SECONDS = 120;
 
@@ -12,7 +14,7 @@ public final class DeferredClient {
         agent = new AgentProcess(child);
     }
 
-    /** Carries out an order, and returns the words of the response. */
+    /** Executes a command and returns the words of the response. */
     public List<String> order(String... words) {
         return agent.order(SECONDS, List.of(words));
     }

@@ -3,8 +3,8 @@ package io.pharos.interop.peer;
 import java.util.List;
 
 /**
- * A released gRPC client in a process of its own. Received messages are described as {@code
- * body|tag|keys|properties|group|attempt}.
+ * A released gRPC client in its own process. Received messages are described as
+ * {@code body|tag|keys|properties|group|attempt}.
  */
 public final class GrpcClient {
     private static final int ORDER_SECONDS = 120;

@@ -16,42 +16,42 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The processes of one test class and the folder {@code target/lab/<class>} that they live in. Closing it destroys the
- * processes, the youngest first, and removes the brokers' stores; configurations and logs stay until the next run.
+ * The processes of one test class and their directory, {@code target/lab/<class>}. Closing it destroys the processes in
+ * reverse start order and removes the brokers' stores. Configurations and logs stay until the next run.
  */
 public final class Lab implements AutoCloseable {
     static final String MAIN = "io.pharos.app.Main";
 
-    /** As the start script has them, as far as they change what a server does. */
+    /** The options of the start script that affect a server's behavior. */
     static final List<String> OUR_OPTIONS = List.of(
             "-Xmx256m", "--add-opens=java.base/java.nio=ALL-UNNAMED", "-Dio.netty.tryReflectionSetAccessible=true");
 
     private static final int ROUTE_POLL_MILLIS = 500;
 
-    private final Path folder;
+    private final Path directory;
     private final List<String> clientOptions;
     private final Deque<Runnable> endings = new ArrayDeque<>();
     private int started;
 
     /**
-     * A lab with an empty folder.
+     * A lab with an empty directory.
      *
-     * @param clientOptions further options of the JVMs that the original's clients run in
+     * @param clientOptions further options of the JVMs that Apache RocketMQ's clients run in
      */
     public Lab(Class<?> test, String... clientOptions) {
         this.clientOptions = List.of(clientOptions);
-        folder = Path.of("target", "lab", test.getSimpleName()).toAbsolutePath();
-        remove(folder);
+        directory = Path.of("target", "lab", test.getSimpleName()).toAbsolutePath();
+        remove(directory);
     }
 
-    /** A name server with the original's defaults; it is answering when this returns. */
+    /** Starts a name server with Apache RocketMQ's defaults, and waits until it responds. */
     public NameServer nameServer(NameServer.Kind kind) {
         return nameServer(kind, Map.of());
     }
 
-    /** A name server with further keys in its configuration file; it is answering when this returns. */
+    /** Starts a name server with further keys in its configuration file, and waits until it responds. */
     public NameServer nameServer(NameServer.Kind kind, Map<String, String> keys) {
-        return startNameServer(kind, keys).awaitAnswers();
+        return startNameServer(kind, keys).awaitReady();
     }
 
     private NameServer startNameServer(NameServer.Kind kind, Map<String, String> keys) {
@@ -92,7 +92,7 @@ public final class Lab implements AutoCloseable {
         Path home = home(spec.name() + "-" + spec.id());
         Broker broker = spec.kind() == Broker.Kind.PHAROS
                 ? PharosBroker.start(home, spec, ownClasspath())
-                : StockBroker.start(home, spec);
+                : ApacheBroker.start(home, spec);
         return keep(broker, broker::close);
     }
 
@@ -162,7 +162,7 @@ public final class Lab implements AutoCloseable {
     }
 
     private MqAdmin mqAdmin(Release release, Path home) {
-        // Those of 4.x do nothing without one.
+        // The 4.x tools do not run without this file.
         writeConf(home, "logback_tools.xml", "<configuration/>");
         MqAdmin admin = new MqAdmin(agent(release, List.of(), home, "io.pharos.interop.agent.AdminAgent", List.of()));
         return keep(admin, admin::close);
@@ -177,48 +177,48 @@ public final class Lab implements AutoCloseable {
     }
 
     /** A producer that polls routes twice a second. */
-    public StockProducer producer(String nameServers, String group) {
+    public ApacheProducer producer(String nameServers, String group) {
         return producer(nameServers, group, ROUTE_POLL_MILLIS);
     }
 
-    /** A producer that polls routes at a period of its own. */
-    public StockProducer producer(String nameServers, String group, int pollMillis) {
+    /** A producer that polls routes at the given interval. */
+    public ApacheProducer producer(String nameServers, String group, int pollMillis) {
         return producer(List.of(nameServers, group, Integer.toString(pollMillis)));
     }
 
     /** A producer that signs what it sends. */
-    public StockProducer producer(String nameServers, String group, String accessKey, String secretKey) {
+    public ApacheProducer producer(String nameServers, String group, String accessKey, String secretKey) {
         return producer(List.of(nameServers, group, Integer.toString(ROUTE_POLL_MILLIS), accessKey, secretKey));
     }
 
-    private StockProducer producer(List<String> arguments) {
-        StockProducer producer =
-                new StockProducer(agent("producer", "io.pharos.interop.agent.ProducerAgent", arguments));
+    private ApacheProducer producer(List<String> arguments) {
+        ApacheProducer producer =
+                new ApacheProducer(agent("producer", "io.pharos.interop.agent.ProducerAgent", arguments));
         return keep(producer, producer::close);
     }
 
-    /** The original's store on a folder. */
-    public StockStore store(Path folder, int segmentBytes, int queueFileBytes) {
-        List<String> arguments = StockStore.arguments(folder, segmentBytes, queueFileBytes);
-        StockStore store = new StockStore(agent("store", "io.pharos.interop.agent.StoreAgent", arguments));
+    /** Apache RocketMQ's store on a directory. */
+    public ApacheStore store(Path directory, int segmentBytes, int queueFileBytes) {
+        List<String> arguments = ApacheStore.arguments(directory, segmentBytes, queueFileBytes);
+        ApacheStore store = new ApacheStore(agent("store", "io.pharos.interop.agent.StoreAgent", arguments));
         return keep(store, store::close);
     }
 
     /** A consumer from the first message on that polls routes twice a second. */
-    public StockConsumer consumer(String nameServers, String group, List<String> topics) {
+    public ApacheConsumer consumer(String nameServers, String group, List<String> topics) {
         List<String> arguments = new ArrayList<>(List.of(nameServers, group, Integer.toString(ROUTE_POLL_MILLIS)));
         arguments.addAll(topics);
-        StockConsumer consumer =
-                new StockConsumer(agent("consumer", "io.pharos.interop.agent.ConsumerAgent", arguments));
+        ApacheConsumer consumer =
+                new ApacheConsumer(agent("consumer", "io.pharos.interop.agent.ConsumerAgent", arguments));
         return keep(consumer, consumer::close);
     }
 
-    /** A producer of a release that sends in every way and polls routes twice a second. */
+    /** A producer of a release that supports all send modes and polls routes twice a second. */
     public Sender sender(Release release, String nameServers, String group) {
         return sender(release, nameServers, group, ROUTE_POLL_MILLIS);
     }
 
-    /** The same with a period of its own. */
+    /** The same with the given poll interval. */
     public Sender sender(Release release, String nameServers, String group, int pollMillis) {
         List<String> arguments = List.of(nameServers, group, Integer.toString(pollMillis));
         Sender sender =
@@ -237,7 +237,7 @@ public final class Lab implements AutoCloseable {
         return keep(new DeferredClient(child), child::kill);
     }
 
-    /** A process with a release's signed producer and consumer. See {@code SignedAgent} for its orders. */
+    /** A process with a release's signed producer and consumer. See {@code SignedAgent} for its commands. */
     public DeferredClient signedClient(Release release, String nameServers, String user, String secret) {
         ChildJvm child = agent(
                 release,
@@ -248,7 +248,7 @@ public final class Lab implements AutoCloseable {
         return keep(new DeferredClient(child), child::kill);
     }
 
-    /** A Spring Boot application on the client 5.5.0. See {@code SpringAgent} for its orders. */
+    /** A Spring Boot application on the client 5.5.0. See {@code SpringAgent} for its commands. */
     public DeferredClient springClient(String nameServers) {
         String spring = Stream.of(System.getProperty("java.class.path").split(":", -1))
                 .filter(jar -> jar.matches(".*/(rocketmq-spring|spring)-[^/]*\\.jar"))
@@ -270,9 +270,9 @@ public final class Lab implements AutoCloseable {
         return receiver(release, List.of(), nameServers);
     }
 
-    /** The same on an island. */
-    public Receiver receiver(Release release, Island island, String nameServers) {
-        return receiver(release, island.prefix(), nameServers);
+    /** The same in a network namespace. */
+    public Receiver receiver(Release release, NetworkNamespace namespace, String nameServers) {
+        return receiver(release, namespace.prefix(), nameServers);
     }
 
     private Receiver receiver(Release release, List<String> prefix, String nameServers) {
@@ -296,10 +296,7 @@ public final class Lab implements AutoCloseable {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /**
-     * A name server of the kind that the tests are about: Pharos, or the original with {@code -Dinterop.subject=STOCK},
-     * which shows what a test says about the original.
-     */
+    /** Starts the kind of name server under test: Pharos, or Apache RocketMQ with {@code -Dinterop.subject=STOCK}. */
     public NameServer subject(Map<String, String> keys) {
         return nameServer(NameServer.Kind.valueOf(System.getProperty("interop.subject", "PHAROS")), keys);
     }
@@ -323,7 +320,7 @@ public final class Lab implements AutoCloseable {
 
     synchronized Path home(String name) {
         started++;
-        Path home = folder.resolve(started + "-" + name);
+        Path home = directory.resolve(started + "-" + name);
         try {
             return Files.createDirectories(home);
         } catch (IOException e) {
@@ -341,24 +338,24 @@ public final class Lab implements AutoCloseable {
         while (!endings.isEmpty()) {
             endings.pop().run();
         }
-        try (Stream<Path> homes = Files.list(folder)) {
+        try (Stream<Path> homes = Files.list(directory)) {
             homes.map(home -> home.resolve("store")).forEach(Lab::remove);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot clean " + folder, e);
+            throw new UncheckedIOException("cannot clean " + directory, e);
         }
     }
 
-    static void remove(Path folder) {
-        if (!Files.exists(folder)) {
+    static void remove(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths = Files.walk(directory)) {
             List<Path> deepestFirst = paths.sorted(Comparator.reverseOrder()).collect(Collectors.toList());
             for (Path path : deepestFirst) {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove " + folder, e);
+            throw new UncheckedIOException("cannot remove " + directory, e);
         }
     }
 }

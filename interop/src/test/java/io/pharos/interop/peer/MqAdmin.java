@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The original's {@code mqadmin}, many sub-commands in one process. One caller at a time. */
+/** Apache RocketMQ's {@code mqadmin}, many sub-commands in one process. One caller at a time. */
 public final class MqAdmin implements AutoCloseable {
     private static final int SECONDS = 30;
     private static final int ATTEMPTS = 5;
@@ -25,12 +25,12 @@ public final class MqAdmin implements AutoCloseable {
     /**
      * How a sub-command ended.
      *
-     * @param ended {@code done}, or {@code running} when it was still at it and was interrupted
+     * @param ended {@code done}, or {@code running} if it had not finished and was interrupted
      * @param out what it printed
      * @param err what it printed to standard error
      */
     public record Outcome(String ended, String out, String err) {
-        private boolean hasGivenUp() {
+        private boolean hasTimedOut() {
             return err.contains("RemotingTimeoutException");
         }
     }
@@ -55,8 +55,8 @@ public final class MqAdmin implements AutoCloseable {
     }
 
     /**
-     * As {@link #run(String, String...)} for a sub-command that does not end by itself. One that gives up a request, which
-     * it does after five seconds, is run again.
+     * Like {@link #run(String, String...)}, for a sub-command that does not end by itself. It is run again if one of
+     * its requests times out, which happens after five seconds.
      */
     public Outcome run(int seconds, String nameServers, String... words) {
         List<String> order = new ArrayList<>();
@@ -64,18 +64,18 @@ public final class MqAdmin implements AutoCloseable {
         order.addAll(List.of(words));
         order.addAll(List.of("-n", nameServers));
         Outcome outcome = carryOut(seconds, order);
-        for (int i = 1; i < ATTEMPTS && outcome.hasGivenUp(); i++) {
+        for (int i = 1; i < ATTEMPTS && outcome.hasTimedOut(); i++) {
             outcome = carryOut(seconds, order);
         }
         return outcome;
     }
 
     private Outcome carryOut(int seconds, List<String> order) {
-        List<String> answer = agent.order(seconds + SECONDS, order);
-        return new Outcome(answer.get(0), answer.get(1), answer.get(2));
+        List<String> response = agent.order(seconds + SECONDS, order);
+        return new Outcome(response.get(0), response.get(1), response.get(2));
     }
 
-    /** Runs a sub-command that must succeed; one that did says so. */
+    /** Runs a sub-command and requires that it prints a success message. */
     public void mustSucceed(String nameServers, String... words) {
         Outcome outcome = run(nameServers, words);
         if (!outcome.out().contains("success") || outcome.err().contains("Exception")) {

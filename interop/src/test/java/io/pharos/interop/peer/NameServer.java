@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A name server in a process of its own that keeps its port and its folder when it is restarted. Safe for use by
- * several threads but for {@link #restart}.
+ * A name server in its own process. It keeps its port and directory across restarts. Thread-safe, except for
+ * {@link #restart}.
  */
 public final class NameServer implements AutoCloseable {
     private static final Set<Integer> READY = Set.of(0, 16);
     private static final Duration START = Duration.ofMinutes(3);
 
-    /** Which name server. */
+    /** The name server implementation. */
     public enum Kind {
-        /** The original, release 5.5.0. */
+        /** Apache RocketMQ 5.5.0. */
         STOCK,
-        /** Ours. */
+        /** Pharos. */
         PHAROS
     }
 
@@ -32,14 +32,15 @@ public final class NameServer implements AutoCloseable {
         this.child = ChildJvm.start(launch, true);
     }
 
-    /** Waits until it answers. */
-    public NameServer awaitAnswers() {
+    /** Waits until it responds. */
+    public NameServer awaitReady() {
         await("name server of " + launch.folder())
                 .atMost(START)
                 .failFast("the name server has ended; see " + launch.folder(), () -> !child.isAlive())
                 .ignoreExceptions()
-                // One that asks for signatures answers by a refusal.
-                .until(() -> READY.contains(ask(Requests.CLUSTER_INFO, Map.of()).code()));
+                // A name server that requires signatures responds with a rejection.
+                .until(() ->
+                        READY.contains(call(Requests.CLUSTER_INFO, Map.of()).code()));
         return this;
     }
 
@@ -58,21 +59,21 @@ public final class NameServer implements AutoCloseable {
         return child;
     }
 
-    /** Starts it again after its process has ended, and waits until it answers. */
+    /** Starts it again after its process has ended, and waits until it responds. */
     public void restart() {
         child.close();
         child = ChildJvm.start(launch, true);
-        awaitAnswers();
+        awaitReady();
     }
 
-    /** Asks over a new connection, as release 5.5.0. */
-    public RawAnswer ask(int code, Map<String, String> fields) {
-        return RawConnection.ask(port, code, fields);
+    /** Sends a request over a new connection, as release 5.5.0. */
+    public RawResponse call(int code, Map<String, String> fields) {
+        return RawConnection.callOnce(port, code, fields);
     }
 
     /** The route of a topic in the strict dialect. */
-    public RawAnswer route(String topic) {
-        return ask(Requests.ROUTE, Map.of("topic", topic));
+    public RawResponse route(String topic) {
+        return call(Requests.ROUTE, Map.of("topic", topic));
     }
 
     @Override

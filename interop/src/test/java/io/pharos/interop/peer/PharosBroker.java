@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How our broker is started: by a configuration file of the original's keys. */
+/** Starts a Pharos broker from a configuration file with Apache RocketMQ's keys. */
 final class PharosBroker {
     private PharosBroker() {}
 
-    static Broker start(Path folder, BrokerSpec spec, String classpath) {
+    static Broker start(Path directory, BrokerSpec spec, String classpath) {
         int port = TestPorts.reserve();
         Map<String, String> keys = new LinkedHashMap<>();
         keys.put("brokerClusterName", "lab");
@@ -22,16 +22,16 @@ final class PharosBroker {
         keys.put("brokerIP1", spec.host());
         keys.put("listenPort", Integer.toString(port));
         keys.put("namesrvAddr", spec.nameServers());
-        keys.put("storePathRootDir", folder.resolve("store").toString());
+        keys.put("storePathRootDir", directory.resolve("store").toString());
         keys.put("mappedFileSizeCommitLog", "16777216");
         keys.put("mappedFileSizeConsumeQueue", "60000");
         keys.put("autoCreateTopicEnable", "false");
         keys.put("registerNameServerPeriod", "10000");
         keys.put("metricsPort", "0");
         keys.putAll(spec.options());
-        Path file = folder.resolve("broker.conf");
+        Path file = directory.resolve("broker.conf");
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.write(
                     file,
                     keys.entrySet().stream()
@@ -40,11 +40,11 @@ final class PharosBroker {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
-        @Nullable Island island = spec.island();
+        @Nullable NetworkNamespace namespace = spec.namespace();
         List<String> options = Lab.withClassData(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         ChildJvm.Launch launch = new ChildJvm.Launch(
-                island == null ? List.of() : island.prefix(),
-                folder,
+                namespace == null ? List.of() : namespace.prefix(),
+                directory,
                 classpath,
                 options,
                 "io.pharos.app.Main",

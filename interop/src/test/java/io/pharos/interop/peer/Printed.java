@@ -7,15 +7,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes what a tool prints comparable: one order of lines, names for addresses, and nothing that two runs against one
- * server differ in.
+ * Normalizes a tool's output for comparison: it sorts lines, replaces addresses with names, and masks everything that
+ * differs between two runs against one server.
  */
 public final class Printed {
     private static final Pattern LIST = Pattern.compile("\\[([^\\]]*)]");
 
     private final Map<String, String> names;
 
-    /** With names for the addresses and folders that are expected. */
+    /** Takes the names that replace the expected addresses and directories. */
     public Printed(Map<String, String> names) {
         this.names = Map.copyOf(names);
     }
@@ -23,7 +23,8 @@ public final class Printed {
     /**
      * The text in its normal form.
      *
-     * @param measured whether its numbers are measured, so that neither they nor how many lines there are of them count
+     * @param measured whether its numbers are measurements, in which case their values and the number of such lines are
+     *     ignored
      */
     public String normal(String text, boolean measured) {
         Stream<String> lines = text.lines()
@@ -37,7 +38,7 @@ public final class Printed {
                 .map(line -> line.replaceAll("\\b2\\d{3}-\\d\\d-\\d\\d[ #]\\d\\d:\\d\\d:\\d\\d([,.:]\\d{3})?", "TIME"))
                 .map(line ->
                         measured ? line.replaceAll("(?<!CODE: |CODE: \\d{1,4}|\\d)[-+]?[0-9][0-9.,:E-]*", "N") : line)
-                // What is measured decides the unit, too.
+                // The unit depends on the measured value too.
                 .map(line -> measured ? line.replaceAll("\\bN ([KMGT]i)?B\\b", "N BYTES") : line)
                 .map(line -> line.replaceAll(" +", " "))
                 // Pharos names the refused keys as well.
@@ -47,7 +48,7 @@ public final class Printed {
         return (measured ? lines.distinct() : lines).collect(Collectors.joining("\n"));
     }
 
-    /** What went wrong, without the frames that led to it. */
+    /** Returns the error messages without their stack frames. */
     public String causes(String errors) {
         return normal(
                 errors.lines()
@@ -56,7 +57,7 @@ public final class Printed {
                 true);
     }
 
-    /** As {@link #causes}, but for the words that a server has put a refusal into. */
+    /** Like {@link #causes}, but without the server's remarks. */
     public String codes(String errors) {
         return causes(errors).replaceAll("DESC: [^\n]*", "DESC");
     }

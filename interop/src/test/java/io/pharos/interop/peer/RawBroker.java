@@ -14,11 +14,11 @@ import java.util.zip.CRC32;
  *
  * @param name the broker's name
  * @param address {@code host:port} as it registers
- * @param topics the topics that it announces
+ * @param topics the topics that it registers
  */
 public record RawBroker(String name, String address, List<String> topics) {
-    /** Registers over a connection and returns the answer. */
-    public RawAnswer register(RawConnection connection) throws IOException {
+    /** Registers over a connection and returns the response. */
+    public RawResponse register(RawConnection connection) throws IOException {
         byte[] body = body().getBytes(UTF_8);
         Map<String, String> fields = fields();
         CRC32 crc = new CRC32();

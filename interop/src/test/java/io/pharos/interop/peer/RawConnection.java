@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * A connection that speaks frames with JSON headers by hand, one request at a time, so that what is compared is what is
- * on the wire. Not for use by several threads.
+ * A connection that builds and parses frames with JSON headers itself, one request at a time, so that tests compare the
+ * actual wire content. Not thread-safe.
  */
 public final class RawConnection implements AutoCloseable {
     /** The version number that release 5.5.0 sends. */
@@ -21,7 +21,7 @@ public final class RawConnection implements AutoCloseable {
     /** The last version number that gets the default dialect of a route instead of the strict one. */
     public static final int VERSION_4_9_3 = 399;
 
-    private static final int ANSWER = 1;
+    private static final int RESPONSE_FLAG = 1;
     private static final int TIMEOUT_MILLIS = 60_000;
 
     private final Socket socket;
@@ -37,30 +37,30 @@ public final class RawConnection implements AutoCloseable {
         in = new DataInputStream(new java.io.BufferedInputStream(socket.getInputStream()));
     }
 
-    /** Sends a request as release 5.5.0 does and reads its answer. */
-    public RawAnswer call(int code, Map<String, String> fields) throws IOException {
+    /** Sends a request as release 5.5.0 does and reads the response. */
+    public RawResponse call(int code, Map<String, String> fields) throws IOException {
         return call(code, fields, new byte[0]);
     }
 
     /** The same with a body. */
-    public RawAnswer call(int code, Map<String, String> fields, byte[] body) throws IOException {
+    public RawResponse call(int code, Map<String, String> fields, byte[] body) throws IOException {
         return call(code, VERSION_5_5_0, fields, body);
     }
 
-    /** Sends a request and reads its answer. */
-    public RawAnswer call(int code, int version, Map<String, String> fields, byte[] body) throws IOException {
+    /** Sends a request and reads the response. */
+    public RawResponse call(int code, int version, Map<String, String> fields, byte[] body) throws IOException {
         opaque++;
         send(frame(code, version, opaque, fields, body));
         return read();
     }
 
-    /** A connection's whole life in one call: connect, ask, close. */
-    public static RawAnswer ask(int port, int code, Map<String, String> fields) {
-        return ask(port, code, VERSION_5_5_0, fields);
+    /** Connects, sends one request, reads the response and closes. */
+    public static RawResponse callOnce(int port, int code, Map<String, String> fields) {
+        return callOnce(port, code, VERSION_5_5_0, fields);
     }
 
-    /** As {@link #ask(int, int, Map)}, as a peer of another version. */
-    public static RawAnswer ask(int port, int code, int version, Map<String, String> fields) {
+    /** Like {@link #callOnce(int, int, Map)}, with another client version. */
+    public static RawResponse callOnce(int port, int code, int version, Map<String, String> fields) {
         try (RawConnection connection = new RawConnection(port)) {
             return connection.call(code, version, fields, new byte[0]);
         } catch (IOException e) {
@@ -74,15 +74,15 @@ public final class RawConnection implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** Reads one answer, for at most ten seconds; what the server asks meanwhile (probes) stays without one. */
-    public RawAnswer read() throws IOException {
+    /** Reads one response, subject to the socket timeout. Requests from the server, such as probes, are ignored. */
+    public RawResponse read() throws IOException {
         while (true) {
             int total = in.readInt();
             int headerLength = in.readInt() & 0xFF_FFFF;
             byte[] header = in.readNBytes(headerLength);
             byte[] body = in.readNBytes(total - 4 - headerLength);
-            if ((JSON.parseObject(header).getIntValue("flag") & ANSWER) != 0) {
-                return RawAnswer.of(header, body);
+            if ((JSON.parseObject(header).getIntValue("flag") & RESPONSE_FLAG) != 0) {
+                return RawResponse.of(header, body);
             }
         }
     }

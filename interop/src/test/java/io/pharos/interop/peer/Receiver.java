@@ -3,7 +3,7 @@ package io.pharos.interop.peer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A process with consumers of the original that keep ledgers, which can be read when the process is gone, too. */
+/** A process with Apache RocketMQ consumers. Their ledgers remain readable after the process has ended. */
 public final class Receiver implements AutoCloseable {
     private static final int SECONDS = 60;
 
@@ -17,16 +17,16 @@ public final class Receiver implements AutoCloseable {
     }
 
     /**
-     * A message as it was given to a listener.
+     * A message as delivered to a listener.
      *
-     * @param millis when
+     * @param millis the time of delivery
      * @param topic its topic
      * @param broker the name of the broker
      * @param queueId its queue
      * @param offset in its queue
      * @param reconsumeTimes how often it had been consumed before
      * @param body its number
-     * @param answer {@code ok} or {@code failed}
+     * @param response {@code ok} or {@code failed}
      */
     public record Consumed(
             long millis,
@@ -36,7 +36,7 @@ public final class Receiver implements AutoCloseable {
             long offset,
             int reconsumeTimes,
             String body,
-            String answer) {
+            String response) {
         /** Topic, broker and queue in one. */
         public String queue() {
             return topic + "@" + broker + "@" + queueId;
@@ -56,7 +56,7 @@ public final class Receiver implements AutoCloseable {
         agent.order(SECONDS, words);
     }
 
-    /** Lets a consumer that answers send its replies from now on. */
+    /** Lets an {@code answering} consumer send its replies from now on. */
     public void reply(String name) {
         agent.order(SECONDS, List.of("reply", name));
     }
@@ -71,7 +71,7 @@ public final class Receiver implements AutoCloseable {
         agent.order(SECONDS, List.of("stop", name));
     }
 
-    /** What a consumer has been given up to now, in this order. */
+    /** The messages that a consumer has received so far, in order. */
     public List<Consumed> consumed(String name) {
         return ledgers.read(child.folder().resolve(name + ".txt")).stream()
                 .map(words -> new Consumed(

@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A release of the original whose class path the build has written down. */
+/** An Apache RocketMQ release whose class path the build has written to a file. */
 public enum Release {
     /** The release that Pharos replaces. */
     V5_5_0("5.5.0"),
-    /** The last release of the generation before. */
+    /** The last 4.x release. */
     V4_9_7("4.9.7");
 
     /**
-     * What the original's start scripts open on Java 17; and no TLS, since a server of the original makes up two key
-     * pairs as it starts, which takes longer than everything else it does then.
+     * The packages that Apache RocketMQ's start scripts open on Java 17. TLS is disabled, because its servers would
+     * generate two key pairs at startup, which takes longer than the rest of the startup.
      */
     private static final List<String> OPTIONS = List.of(
             "-Dtls.server.mode=disabled",
@@ -56,7 +56,7 @@ public enum Release {
         }
     }
 
-    /** The class path of an agent: the release, and this module's agents behind it. */
+    /** The class path of an agent: the release, followed by this module's agents. */
     String agentClasspath() {
         return classpath() + ":" + Path.of("target", "test-classes").toAbsolutePath();
     }

@@ -16,7 +16,7 @@ public final class Requests {
     public static final int DELETE_TOPIC = 216;
     /** BROKER_HEARTBEAT. */
     public static final int HEARTBEAT = 904;
-    /** The answer TOPIC_NOT_EXIST. */
+    /** The response code TOPIC_NOT_EXIST. */
     public static final int TOPIC_NOT_EXIST = 17;
 
     private Requests() {}

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Asks a name server for routes in turn, all the time, and notes each answer that does not name the expected broker. A
- * name server that is away is waited for; one that refuses an existing topic is noted.
+ * Continuously queries a name server for routes in turn, and records each response that lacks the expected broker,
+ * including errors for existing topics. It waits while the name server is down.
  */
 public final class RouteWatch implements AutoCloseable {
     private static final long PAUSE_NANOS = 2_000_000;
@@ -18,7 +18,7 @@ public final class RouteWatch implements AutoCloseable {
     private final int port;
     private final Map<String, String> brokerByTopic;
     private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
-    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong responses = new AtomicLong();
     private final AtomicLong interruptions = new AtomicLong();
     private final Thread thread;
     private volatile boolean stopped;
@@ -36,7 +36,7 @@ public final class RouteWatch implements AutoCloseable {
         while (!stopped) {
             try (RawConnection connection = new RawConnection(port)) {
                 while (!stopped) {
-                    askAll(connection);
+                    queryAll(connection);
                 }
             } catch (IOException away) {
                 interruptions.incrementAndGet();
@@ -45,28 +45,28 @@ public final class RouteWatch implements AutoCloseable {
         }
     }
 
-    private void askAll(RawConnection connection) throws IOException {
+    private void queryAll(RawConnection connection) throws IOException {
         for (Map.Entry<String, String> expected : brokerByTopic.entrySet()) {
-            RawAnswer answer = connection.call(Requests.ROUTE, Map.of("topic", expected.getKey()));
-            answers.incrementAndGet();
-            if (answer.code() != 0 || !answer.body().contains(expected.getValue())) {
-                wrong.add(expected.getKey() + ": " + answer);
+            RawResponse response = connection.call(Requests.ROUTE, Map.of("topic", expected.getKey()));
+            responses.incrementAndGet();
+            if (response.code() != 0 || !response.body().contains(expected.getValue())) {
+                wrong.add(expected.getKey() + ": " + response);
             }
         }
         LockSupport.parkNanos(PAUSE_NANOS);
     }
 
-    /** How many answers have come so far. */
-    public long answers() {
-        return answers.get();
+    /** The number of responses so far. */
+    public long responses() {
+        return responses.get();
     }
 
-    /** How often a connection could not be made, was lost, or left a query without an answer. */
+    /** How often a connection failed, was lost, or left a query without a response. */
     public long interruptions() {
         return interruptions.get();
     }
 
-    /** The answers that were wrong so far, the oldest first, at most ten of them. */
+    /** The wrong responses so far, the oldest first; at most ten. */
     public List<String> wrong() {
         return wrong.stream().limit(10).toList();
     }

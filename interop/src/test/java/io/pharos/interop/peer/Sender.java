@@ -3,7 +3,7 @@ package io.pharos.interop.peer;
 import java.time.Duration;
 import java.util.List;
 
-/** A producer of the original in a process of its own that sends in every way and keeps a ledger. */
+/** An Apache RocketMQ producer in its own process. It supports all send modes and keeps a ledger. */
 public final class Sender implements AutoCloseable {
     private static final int SECONDS = 120;
 
@@ -17,10 +17,10 @@ public final class Sender implements AutoCloseable {
     }
 
     /**
-     * What became of a message.
+     * The result of one send.
      *
-     * @param millis when the producer knew
-     * @param topic where to
+     * @param millis the time at which the producer got the result
+     * @param topic the destination
      * @param body its number
      * @param outcome {@code ok}, or what went wrong
      * @param broker the name of the broker that stored it; empty if it is not known
@@ -29,18 +29,21 @@ public final class Sender implements AutoCloseable {
      */
     public record Sent(
             long millis, String topic, String body, String outcome, String broker, int queueId, long offset) {
-        /** Whether a broker has said that it is stored. */
+        /** Whether a broker has acknowledged the message. */
         public boolean ok() {
             return outcome.equals("ok");
         }
     }
 
-    /** Sends numbered messages; the ways are {@code sync}, {@code async}, {@code oneway}, {@code batch}, {@code ordered}. */
+    /**
+     * Sends numbered messages in the mode {@code sync}, {@code async}, {@code oneway}, {@code batch} or
+     * {@code ordered}.
+     */
     public void send(String way, String topic, int first, int count) {
         agent.order(SECONDS, List.of("send", way, topic, Integer.toString(first), Integer.toString(count)));
     }
 
-    /** Sends a request and gives the body of its reply, or what went wrong instead. */
+    /** Sends a request and returns the body of its reply, or the failure. */
     public String ask(String topic, String body, int millis) {
         return agent.order(SECONDS, List.of("ask", topic, body, Integer.toString(millis)))
                 .get(0);
@@ -58,12 +61,12 @@ public final class Sender implements AutoCloseable {
                         Integer.toString(first)));
     }
 
-    /** Ends the stream, waits for the last results, and answers the number that would have come next. */
+    /** Ends the stream, waits for the last results, and returns the next unused number. */
     public int halt() {
         return Integer.parseInt(agent.order(SECONDS, List.of("halt")).get(0));
     }
 
-    /** How long the slowest message sent in the way {@code sync} took since the last call. */
+    /** The duration of the slowest {@code sync} send since the last call. */
     public Duration slowest() {
         return Duration.ofMillis(
                 Long.parseLong(agent.order(SECONDS, List.of("slowest")).get(0)));
@@ -74,7 +77,7 @@ public final class Sender implements AutoCloseable {
         agent.order(SECONDS, List.of("nameServers", addresses));
     }
 
-    /** What has become of each message up to now. */
+    /** The results of all sends so far. */
     public List<Sent> sent() {
         return ledgers.read(child.folder().resolve("sent.txt")).stream()
                 .map(words -> new Sent(

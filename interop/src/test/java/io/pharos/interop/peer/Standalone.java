@@ -16,10 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * What a person gets who types {@code ./pharos standalone}: the script itself, in a folder in which everything is built
- * already, with the classes that are tested.
- */
+/** Runs the real {@code ./pharos standalone} script, in a directory that is prepared with the classes under test. */
 public final class Standalone implements AutoCloseable {
     private static final Pattern NAME_SERVER = Pattern.compile("name server +(\\S+)");
     private static final Pattern BROKER = Pattern.compile("(?m)^broker +(\\S+)");
@@ -77,7 +74,7 @@ public final class Standalone implements AutoCloseable {
         }
     }
 
-    /** Waits until it says that it can be used. */
+    /** Waits until it prints that it is ready. */
     public Standalone awaitGreeting() {
         await("the greeting")
                 .atMost(Duration.ofMinutes(2))
@@ -95,12 +92,12 @@ public final class Standalone implements AutoCloseable {
         }
     }
 
-    /** Address of the name server, as it says it. */
+    /** The printed address of the name server. */
     public String nameServer() {
         return address(NAME_SERVER);
     }
 
-    /** Address of the broker, as it says it. */
+    /** The printed address of the broker. */
     public String broker() {
         return address(BROKER);
     }
@@ -114,7 +111,7 @@ public final class Standalone implements AutoCloseable {
         return line.matcher(output()).results().findFirst().orElseThrow().group(1);
     }
 
-    /** Where it says that metrics are shown. */
+    /** The printed metrics URLs. */
     public List<String> metrics() {
         return METRICS.matcher(output())
                 .results()
@@ -122,7 +119,7 @@ public final class Standalone implements AutoCloseable {
                 .toList();
     }
 
-    /** Ends it as Ctrl-C does, and gives its exit code. */
+    /** Stops it as Ctrl-C does, and returns its exit code. */
     public int stop() {
         child.terminate();
         return child.process().exitValue();

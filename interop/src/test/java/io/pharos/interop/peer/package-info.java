@@ -1,6 +1,6 @@
 /**
- * The laboratory: child processes of the original and of Pharos, their ports, folders and logs. Everything that is
- * started here is destroyed when its lab closes, and in any case when this process ends.
+ * The test lab: child processes of Apache RocketMQ and Pharos, with their ports, directories and logs. Every process is
+ * destroyed when its lab closes, and at the latest when this process exits.
  */
 @NullMarked
 package io.pharos.interop.peer;

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A broker with a name server, clients and tools of its own; two of them differ in nothing but the broker's kind. */
-final class Stage {
+/** A broker with its own name server, clients and tools. Two instances differ only in the kind of broker. */
+final class ToolsFixture {
     private static final String TOPIC = "Orders";
     private static final int COUNT = 70;
     private static final int SECONDS = 30;
@@ -34,23 +34,24 @@ final class Stage {
     private final NameServer server;
     private final Broker broker;
     private final MqAdmin admin;
-    private final Path folder;
+    private final Path directory;
     private final Printed printed;
     private String message = "";
     private String place = "";
     private String client = "";
 
-    Stage(Lab lab, Broker.Kind kind) {
+    ToolsFixture(Lab lab, Broker.Kind kind) {
         this.lab = lab;
         server = lab.nameServer(NameServer.Kind.PHAROS);
         broker = lab.broker(BrokerSpec.master("broker-a", server.address()).as(kind));
         admin = lab.mqAdmin();
-        folder = broker.child().folder();
-        printed = new Printed(Map.of(server.address(), "NS", broker.address(), "BROKER", folder.toString(), "FOLDER"));
+        directory = broker.child().folder();
+        printed =
+                new Printed(Map.of(server.address(), "NS", broker.address(), "BROKER", directory.toString(), "FOLDER"));
     }
 
-    /** Creates, sends and consumes; the clients stay. */
-    Stage play() {
+    /** Creates a topic, sends and consumes. The clients keep running. */
+    ToolsFixture play() {
         writeList("topics.json", LISTED_TOPIC, "ListedA", "ListedB");
         writeList("groups.json", LISTED_GROUP, "listedA", "listedB");
         broker.awaitRegistered(server);
@@ -81,7 +82,7 @@ final class Stage {
 
     /** The broker's settings in the file that a release's tools write. */
     Map<String, Object> exportedConfig(Release release) {
-        Path exported = folder.resolve("exported-" + release);
+        Path exported = directory.resolve("exported-" + release);
         try (MqAdmin tools = lab.mqAdmin(release)) {
             tools.mustSucceed(server.address(), "exportConfigs", "-c", "lab", "-f", exported.toString());
             return JSON.parseObject(Files.readString(exported.resolve("configs.json")))
@@ -92,7 +93,7 @@ final class Stage {
         }
     }
 
-    /** What it prints in the words of both stages. */
+    /** Returns the normalizer that makes the output of two instances comparable. */
     Printed printed() {
         return printed;
     }
@@ -103,8 +104,8 @@ final class Stage {
                         .replace("{msg}", message)
                         .replace("{id}", place)
                         .replace("{client}", client)
-                        .replace("{lists}", folder.toString())
-                        .replace("{lab}", folder.resolve("export").toString()))
+                        .replace("{lists}", directory.toString())
+                        .replace("{lab}", directory.resolve("export").toString()))
                 .toArray(String[]::new);
     }
 
@@ -113,9 +114,9 @@ final class Stage {
                 .map(name -> entry.formatted(name).replace('\'', '"'))
                 .collect(Collectors.joining(",", "[", "]"));
         try {
-            Files.writeString(folder.resolve(file), list);
+            Files.writeString(directory.resolve(file), list);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
     }
 

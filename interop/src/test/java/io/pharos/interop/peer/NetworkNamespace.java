@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A host of its own, as far as the network is concerned: a network namespace of Linux, tied to this host by a cable that
- * can be cut. What is cut says no farewell: neither side hears of the other.
+ * A simulated remote host: a Linux network namespace, connected to this host by a veth pair. When the link is down,
+ * packets are dropped and neither side is notified.
  */
-public final class Island implements AutoCloseable {
-    /** Of networks of four addresses each below 10.213.0.0. */
+public final class NetworkNamespace implements AutoCloseable {
+    /** The number of /30 networks in 10.213.0.0/16. */
     private static final int NETWORKS = 16_384;
 
     private static final Path NAMES = Path.of("/run/netns");
@@ -23,7 +23,7 @@ public final class Island implements AutoCloseable {
     private final String ourAddress;
     private final String itsAddress;
 
-    private Island(int number) {
+    private NetworkNamespace(int number) {
         name = "pharos-" + number;
         ourEnd = "phr-a" + number;
         itsEnd = "phr-b" + number;
@@ -33,33 +33,35 @@ public final class Island implements AutoCloseable {
         itsAddress = prefix + (first + 2);
     }
 
-    /** The island; empty, and said in the log, where this machine does not allow one. */
-    public static Optional<Island> rise() {
-        Island island = new Island(ThreadLocalRandom.current().nextInt(NETWORKS));
-        while (Files.exists(NAMES.resolve(island.name))) {
-            // Another process has it, or had it and was killed.
-            island = new Island(ThreadLocalRandom.current().nextInt(NETWORKS));
+    /** Creates a namespace. Returns empty, and logs that, if this machine does not allow it. */
+    public static Optional<NetworkNamespace> create() {
+        NetworkNamespace namespace =
+                new NetworkNamespace(ThreadLocalRandom.current().nextInt(NETWORKS));
+        while (Files.exists(NAMES.resolve(namespace.name))) {
+            // Another process uses this name, or was killed before it could release it.
+            namespace = new NetworkNamespace(ThreadLocalRandom.current().nextInt(NETWORKS));
         }
         try {
-            ChildJvm.run("ip", "netns", "add", island.name);
+            ChildJvm.run("ip", "netns", "add", namespace.name);
             ChildJvm.run(
                     "ip",
                     "link",
                     "add",
-                    island.ourEnd,
+                    namespace.ourEnd,
                     "type",
                     "veth",
                     "peer",
                     "name",
-                    island.itsEnd,
+                    namespace.itsEnd,
                     "netns",
-                    island.name);
-            ChildJvm.run("ip", "addr", "add", island.ourAddress + "/30", "dev", island.ourEnd);
-            ChildJvm.run("ip", "link", "set", island.ourEnd, "up");
-            ChildJvm.run("ip", "-n", island.name, "addr", "add", island.itsAddress + "/30", "dev", island.itsEnd);
-            ChildJvm.run("ip", "-n", island.name, "link", "set", "lo", "up");
-            island.mend();
-            return Optional.of(island);
+                    namespace.name);
+            ChildJvm.run("ip", "addr", "add", namespace.ourAddress + "/30", "dev", namespace.ourEnd);
+            ChildJvm.run("ip", "link", "set", namespace.ourEnd, "up");
+            ChildJvm.run(
+                    "ip", "-n", namespace.name, "addr", "add", namespace.itsAddress + "/30", "dev", namespace.itsEnd);
+            ChildJvm.run("ip", "-n", namespace.name, "link", "set", "lo", "up");
+            namespace.reconnect();
+            return Optional.of(namespace);
         } catch (RuntimeException refused) {
             Prerequisites.reportMissing(
                     "a host that is cut off", "no network namespace is allowed: " + refused.getMessage());
@@ -67,28 +69,28 @@ public final class Island implements AutoCloseable {
         }
     }
 
-    /** This host as it is seen from there. */
+    /** The address of this host as seen from the namespace. */
     public String ourAddress() {
         return ourAddress;
     }
 
-    /** The island as it is seen from here. */
+    /** The address of the namespace as seen from this host. */
     public String itsAddress() {
         return itsAddress;
     }
 
-    /** What makes a command run there. */
+    /** The prefix that runs a command in the namespace. */
     List<String> prefix() {
         return List.of("ip", "netns", "exec", name);
     }
 
-    /** Cuts the cable. */
+    /** Takes the link down. */
     public void cut() {
         ChildJvm.run("ip", "-n", name, "link", "set", itsEnd, "down");
     }
 
-    /** Mends the cable. */
-    public void mend() {
+    /** Brings the link up. */
+    public void reconnect() {
         ChildJvm.run("ip", "-n", name, "link", "set", itsEnd, "up");
     }
 

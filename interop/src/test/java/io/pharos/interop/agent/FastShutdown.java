@@ -3,20 +3,20 @@ package io.pharos.interop.agent;
 import java.util.Arrays;
 
 /**
- * Shortens how the original's clients shut down: they wait for a thread that looks up from an empty queue each three
- * seconds. It is interrupted as soon as somebody waits for it.
+ * Speeds up the shutdown of Apache RocketMQ's clients. They wait for a thread that polls an empty queue with a timeout
+ * of three seconds, so this class interrupts that thread as soon as a shutdown waits for it.
  */
-final class Farewell {
+final class FastShutdown {
     private static final String WAITED_FOR = "NettyEventExecutor";
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
-    private Farewell() {}
+    private FastShutdown() {}
 
-    /** Waits for a thread that may shut clients down, for at most the given time, and says whether it has ended. */
+    /** Waits at most the given time for a thread that may shut clients down, and returns whether it has ended. */
     static boolean await(Thread thread, long millis) throws InterruptedException {
         long start = System.nanoTime();
         while (thread.isAlive() && System.nanoTime() - start < millis * 1_000_000) {
-            thread.join(LOOK_MILLIS);
+            thread.join(POLL_MILLIS);
             if (isWaiting(thread)) {
                 Thread.getAllStackTraces().keySet().stream()
                         .filter(other -> other.getName().startsWith(WAITED_FOR))

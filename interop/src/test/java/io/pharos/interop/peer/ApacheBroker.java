@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How a broker of the original is started. */
-final class StockBroker {
+/** Starts an Apache RocketMQ broker. */
+final class ApacheBroker {
     /** The older release does not start without this file. */
     private static final String LOGGING = """
             <configuration>
@@ -25,23 +25,23 @@ final class StockBroker {
             </configuration>
             """;
 
-    private StockBroker() {}
+    private ApacheBroker() {}
 
-    static Broker start(Path folder, BrokerSpec spec) {
+    static Broker start(Path directory, BrokerSpec spec) {
         int port = TestPorts.reserve();
         Map<String, String> keys = new LinkedHashMap<>();
         keys.put("brokerClusterName", "lab");
         keys.put("brokerName", spec.name());
         keys.put("brokerId", Long.toString(spec.id()));
         keys.put("brokerRole", spec.id() == 0 ? "ASYNC_MASTER" : "SLAVE");
-        @Nullable Island island = spec.island();
+        @Nullable NetworkNamespace namespace = spec.namespace();
         keys.put("brokerIP1", spec.host());
         keys.put("brokerIP2", spec.host());
         keys.put("listenPort", Integer.toString(port));
         keys.put("haListenPort", Integer.toString(port + 1));
         keys.put("namesrvAddr", spec.nameServers());
-        keys.put("storePathRootDir", folder.resolve("store").toString());
-        keys.put("storePathCommitLog", folder.resolve("store/commitlog").toString());
+        keys.put("storePathRootDir", directory.resolve("store").toString());
+        keys.put("storePathCommitLog", directory.resolve("store/commitlog").toString());
         keys.put("mappedFileSizeCommitLog", "16777216");
         keys.put("mappedFileSizeConsumeQueue", "60000");
         keys.put("maxHashSlotNum", "1000");
@@ -57,11 +57,11 @@ final class StockBroker {
         String text = keys.entrySet().stream()
                 .map(key -> key.getKey() + "=" + key.getValue() + "\n")
                 .collect(Collectors.joining());
-        Path file = folder.resolve("broker.conf");
+        Path file = directory.resolve("broker.conf");
         try {
-            Files.createDirectories(folder.resolve("conf"));
+            Files.createDirectories(directory.resolve("conf"));
             Files.writeString(file, text);
-            Files.writeString(folder.resolve("conf").resolve("logback_broker.xml"), LOGGING);
+            Files.writeString(directory.resolve("conf").resolve("logback_broker.xml"), LOGGING);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
@@ -69,8 +69,8 @@ final class StockBroker {
         List<String> options = new ArrayList<>(release.options());
         options.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         ChildJvm.Launch launch = new ChildJvm.Launch(
-                island == null ? List.of() : island.prefix(),
-                folder,
+                namespace == null ? List.of() : namespace.prefix(),
+                directory,
                 release.classpath(),
                 options,
                 "org.apache.rocketmq.broker.BrokerStartup",

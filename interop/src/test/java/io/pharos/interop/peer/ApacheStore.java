@@ -4,28 +4,28 @@ import io.pharos.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The original's store, without a broker around it, in a process of its own. */
-public final class StockStore implements AutoCloseable {
+/** Apache RocketMQ's message store, without a broker, in its own process. */
+public final class ApacheStore implements AutoCloseable {
     private static final int SECONDS = 120;
 
     private final ChildJvm child;
     private final AgentProcess agent;
 
-    StockStore(ChildJvm child) {
+    ApacheStore(ChildJvm child) {
         this.child = child;
         this.agent = new AgentProcess(child);
     }
 
-    /** What a store of the original is told at its start. */
-    static List<String> arguments(Path folder, int segmentBytes, int queueFileBytes) {
+    /** The command-line arguments of the store agent. */
+    static List<String> arguments(Path directory, int segmentBytes, int queueFileBytes) {
         return List.of(
-                folder.toString(),
+                directory.toString(),
                 Integer.toString(segmentBytes),
                 Integer.toString(queueFileBytes),
                 Integer.toString(TestPorts.reserve()));
     }
 
-    /** Stores messages whose bodies are consecutive numbers; gives the queue offset of the last. */
+    /** Stores messages whose bodies are consecutive numbers, and returns the queue offset of the last. */
     public long write(String topic, int queue, int first, int count) {
         List<String> words =
                 List.of("write", topic, Integer.toString(queue), Integer.toString(first), Integer.toString(count));

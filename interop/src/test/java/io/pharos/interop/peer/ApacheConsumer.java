@@ -2,14 +2,14 @@ package io.pharos.interop.peer;
 
 import java.util.List;
 
-/** The original's push consumer in a process of its own. */
-public final class StockConsumer implements AutoCloseable {
+/** Apache RocketMQ's push consumer in its own process. */
+public final class ApacheConsumer implements AutoCloseable {
     private static final int SECONDS = 30;
 
     private final ChildJvm child;
     private final AgentProcess agent;
 
-    StockConsumer(ChildJvm child) {
+    ApacheConsumer(ChildJvm child) {
         this.child = child;
         this.agent = new AgentProcess(child);
     }

@@ -11,17 +11,17 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.jspecify.annotations.Nullable;
 
-/** A producer whose sends a busy machine does not fail, and that knows how long they took. */
-class PatientProducer extends DefaultMQProducer {
+/** A producer with timeouts long enough for a busy machine. It records its slowest send. */
+class LongTimeoutProducer extends DefaultMQProducer {
     /** The client's default is three seconds. */
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int SEND_TIMEOUT_MILLIS = 30_000;
 
     private final AtomicLong slowestNanos = new AtomicLong();
 
-    PatientProducer(String nameServers, String group, @Nullable RPCHook hook) {
+    LongTimeoutProducer(String nameServers, String group, @Nullable RPCHook hook) {
         super(group, hook);
         setNamesrvAddr(nameServers);
-        setSendMsgTimeout(PATIENCE_MILLIS);
+        setSendMsgTimeout(SEND_TIMEOUT_MILLIS);
         setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
     }
 

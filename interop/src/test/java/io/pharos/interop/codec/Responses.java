@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.remoting.protocol.body.GetBrokerMemberGroupResponseBody;
 
-/** The smaller bodies as values of either side. */
-final class Answers {
-    private Answers() {}
+/** The smaller response bodies as values of either implementation. */
+final class Responses {
+    private Responses() {}
 
     static org.apache.rocketmq.remoting.protocol.body.ClusterInfo theirs(ClusterInfo info) {
         Map<String, org.apache.rocketmq.remoting.protocol.route.BrokerData> brokers = new HashMap<>();
