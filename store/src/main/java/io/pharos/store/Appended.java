@@ -2,7 +2,7 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.MessageRecord;
 
-/** Where messages went that were stored together. Immutable. */
+/** The result of an append: the positions of messages that were stored together. Immutable. */
 public final class Appended {
     private final long[] physicalOffsets;
     private final long queueOffset;
@@ -37,22 +37,22 @@ public final class Appended {
         return physicalOffsets.length;
     }
 
-    /** Where a message is in the commit log, by its number from 0. */
+    /** The commit log offset of a message, by its zero-based index. */
     public long physicalOffset(int i) {
         return physicalOffsets[i];
     }
 
-    /** Of the first in its queue; the others follow. */
+    /** The queue offset of the first message. The others have consecutive offsets. */
     public long queueOffset() {
         return queueOffset;
     }
 
-    /** When, milliseconds since 1970. */
+    /** The store time in milliseconds since 1970. */
     public long storeMillis() {
         return storeMillis;
     }
 
-    /** False when they are in the log but were not on the disk in time. */
+    /** False if the messages are in the commit log but were not flushed in time. */
     public boolean durable() {
         return outcome != Outcome.FLUSH_TIMEOUT;
     }

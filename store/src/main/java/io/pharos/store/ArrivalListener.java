@@ -1,13 +1,13 @@
 package io.pharos.store;
 
-/** Hears of messages that consumers may read from now on. Called on whatever thread made them so; must not block. */
+/** Notified when messages become readable. Called on the thread that made them readable; must not block. */
 @FunctionalInterface
 public interface ArrivalListener {
 
     /**
-     * A queue has more.
+     * Called when a queue has new messages.
      *
-     * @param nextOffset behind the newest message of the queue
+     * @param nextOffset the offset after the queue's newest message
      */
     void arrived(String topic, int queueId, long nextOffset);
 }

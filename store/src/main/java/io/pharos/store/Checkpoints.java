@@ -17,19 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes checkpoints: brings what has changed before an offset of the log to the disk, then says so. Where that is more
- * than fits a checkpoint's time, the offset stays behind, and the next ones go on. Thread-safe.
+ * Writes checkpoints: flushes everything that changed before a log offset, then records that offset. If the flush does
+ * not fit into a checkpoint's time limit, the offset lags, and later checkpoints catch up. Thread-safe.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
-    private static final Duration MOST_TIME = Duration.ofSeconds(1);
-    private static final int MOST_MARKS = 100;
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
+    private static final int MAX_MARKS = 100;
 
-    /** Bytes of the log after which a checkpoint does not wait for its time: about what a start reads in half a second. */
-    private static final long MANY_BYTES = 256L * 1024 * 1024;
+    /** After this much log growth, a checkpoint is written early. Recovery reads about as much in half a second. */
+    private static final long EARLY_CHECKPOINT_BYTES = 256L * 1024 * 1024;
 
-    /** As many segments, when these are small: after a crash the original looks into the last ten, and no further back. */
-    private static final int MANY_SEGMENTS = 6;
+    /** The same limit in segments, for small ones: after a crash, Apache RocketMQ scans only the last ten. */
+    private static final int EARLY_CHECKPOINT_SEGMENTS = 6;
 
     private final StoreSettings settings;
     private final CommitLog log;
@@ -40,13 +40,13 @@ final class Checkpoints {
     private final KeyIndex keys;
     private final Clock clock;
     private final Deque<LogPosition> marks = new ArrayDeque<>();
-    private boolean isWhole;
+    private boolean isComplete;
 
-    /** Where in the log the last one is. */
+    /** The log offset of the last checkpoint. */
     private long last;
 
-    /** Where the log ended when the last was tried. */
-    private long tried;
+    /** The end of the log at the last attempt. */
+    private long attemptedAt;
 
     Checkpoints(StoreSettings settings, StoreLoader.Opened opened, LogWriter writer, LogFlusher flusher, Clock clock) {
         this.settings = settings;
@@ -59,41 +59,42 @@ final class Checkpoints {
         this.clock = clock;
         marks.add(opened.checkpoint());
         last = opened.checkpoint().end();
-        tried = log.end();
+        attemptedAt = log.end();
     }
 
-    /** Makes one, when the log has grown since the last. */
+    /** Writes a checkpoint if the log has grown since the last one. */
     synchronized void make() {
         if (log.end() != last) {
-            // What is written costs less time when it is brought to the disk later.
-            boolean unused = tryToMake(within(MOST_TIME), within(MOST_TIME.multipliedBy(2)));
+            // Data that is already written takes less time to flush later.
+            boolean unused = tryToMake(within(TIME_LIMIT), within(TIME_LIMIT.multipliedBy(2)));
         }
     }
 
-    /** Whether the last one is behind an offset of the log; makes one when none was tried since the log got there. */
-    synchronized boolean isBehind(long offset) {
-        if (tried <= offset) {
+    /** Whether the checkpoint is past a log offset. Writes one first if none was attempted since the log passed it. */
+    synchronized boolean tryAdvancePast(long offset) {
+        if (attemptedAt <= offset) {
             make();
         }
         return last > offset;
     }
 
-    /** Makes one of everything; false when that failed or would take longer than it may. */
-    synchronized boolean makeWhole(Duration most) {
-        return tryToMake(within(most), within(most)) && isWhole;
+    /** Writes a checkpoint that covers everything. Returns false if that fails or exceeds the timeout. */
+    synchronized boolean makeComplete(Duration timeout) {
+        return tryToMake(within(timeout), within(timeout)) && isComplete;
     }
 
     private BooleanSupplier within(Duration time) {
-        long began = clock.monotonicNanos();
-        return () -> clock.monotonicNanos() - began < time.toNanos();
+        long startNanos = clock.monotonicNanos();
+        return () -> clock.monotonicNanos() - startNanos < time.toNanos();
     }
 
-    /** Makes one, or writes queues, before the time when much has come since. */
+    /** Writes a checkpoint or the consume queues ahead of schedule if much has been appended. */
     synchronized void write() throws IOException {
-        if (log.end() - tried > Math.min(MANY_BYTES, (long) MANY_SEGMENTS * log.segmentBytes())) {
+        if (log.end() - attemptedAt
+                > Math.min(EARLY_CHECKPOINT_BYTES, (long) EARLY_CHECKPOINT_SEGMENTS * log.segmentBytes())) {
             make();
         } else if (queues.inMemory() > Queues.MANY_ENTRIES) {
-            queues.write(durable(), within(MOST_TIME));
+            queues.write(durable(), within(TIME_LIMIT));
         }
     }
 
@@ -101,13 +102,13 @@ final class Checkpoints {
         return Math.min(log.confirmed(), flusher.flushedTo());
     }
 
-    /** Withdraws what the checkpoint says about the log from an offset on. */
+    /** Moves the checkpoint back, so that it covers nothing from a log offset on. */
     synchronized void rewind(long offset) throws IOException {
         marks.removeIf(mark -> mark.end() > offset);
         if (marks.isEmpty()) {
             marks.add(new LogPosition(0, 0, -1));
         }
-        tried = Math.min(tried, offset);
+        attemptedAt = Math.min(attemptedAt, offset);
         if (last > offset) {
             new Checkpoint(0, 0, 0, offset, -1, -1).write(settings.root().resolve("checkpoint"));
             last = offset;
@@ -119,44 +120,44 @@ final class Checkpoints {
     }
 
     /**
-     * Makes one, with as much of the queues as there is time for.
+     * Writes a checkpoint that covers as much of the consume queues as time allows.
      *
-     * @param toWrite whether there is time to take more of them to their files
-     * @param toSync whether there is time to bring more of these to the disk
-     * @return false when that failed
+     * @param hasTimeToWrite whether there is time to write more queues to their files
+     * @param hasTimeToSync whether there is time to flush more of those files
+     * @return false on failure
      */
-    synchronized boolean tryToMake(BooleanSupplier toWrite, BooleanSupplier toSync) {
+    synchronized boolean tryToMake(BooleanSupplier hasTimeToWrite, BooleanSupplier hasTimeToSync) {
         try {
             LogPosition now = writer.mark();
-            tried = now.end();
-            if (marks.size() < MOST_MARKS) {
+            attemptedAt = now.end();
+            if (marks.size() < MAX_MARKS) {
                 marks.add(now);
             }
             if (writer.broken() != null || (!settings.syncFlush() && !flusher.flushTo(now.end()))) {
                 return false;
             }
             long durable = durable();
-            queues.write(durable, toWrite);
-            long position = queues.sync(durable, toSync);
+            queues.write(durable, hasTimeToWrite);
+            long position = queues.sync(durable, hasTimeToSync);
             if (position <= log.start() && position < durable) {
-                // It would vouch for nothing, which the next start would take for a loss of all queues.
-                isWhole = false;
+                // The checkpoint would cover nothing, which the next startup would treat as the loss of all queues.
+                isComplete = false;
                 return true;
             }
-            // First: what the checkpoint vouches for, the next start has to miss when it is gone.
+            // The manifest comes first, so that the next startup detects the loss of any queue that is covered.
             writeManifest();
             LogPosition mark = markBefore(position);
             KeyIndex.Progress index = keys.sync();
             new Checkpoint(
                             mark.storeMillis(),
                             mark.storeMillis(),
-                            index.wholeMillis(),
+                            index.sealedMillis(),
                             position,
                             index.indexed(),
                             mark.lastRecord())
                     .write(settings.root().resolve("checkpoint"));
             last = position;
-            isWhole = position == durable;
+            isComplete = position == durable;
             return true;
         } catch (IOException failure) {
             LOG.error("checkpoint failed, recovery after a crash will take longer", failure);
@@ -164,7 +165,7 @@ final class Checkpoints {
         }
     }
 
-    /** The last mark that a position has reached. */
+    /** Returns the last mark at or before a position. */
     private LogPosition markBefore(long position) {
         LogPosition mark = marks.getFirst();
         while (marks.size() > 1) {

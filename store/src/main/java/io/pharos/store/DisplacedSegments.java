@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments of logs that a replica has given up in order to copy its master's. They stay in {@code
+ * The segments of logs that a replica has set aside in order to copy its master's. They stay in {@code
  * commitlog-displaced/TIME/} until retention would have deleted them. Confined to the thread of retention.
  */
 final class DisplacedSegments {
@@ -46,7 +46,7 @@ final class DisplacedSegments {
         files.add(new Displaced(file, Files.getLastModifiedTime(file).toMillis(), segment));
     }
 
-    /** Takes all segments of a log. */
+    /** Moves all segments out of a log. */
     void takeFrom(CommitLog log, long nowMillis) throws IOException {
         long name = nowMillis;
         while (Files.exists(root.resolve(Long.toString(name)))) {

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a read gave. When it has messages, {@link #release} must be called once they have been used: until then their
- * part of the log is kept. Not thread-safe; may be handed over.
+ * The result of a read. If it has messages, {@link #release} must be called after they have been used; until then their
+ * segments are retained. Not thread-safe, but may be handed to another thread.
  */
 public final class Found {
     private final Status status;
@@ -16,7 +16,7 @@ public final class Found {
     private final long min;
     private final long max;
     private final List<ByteBuffer> buffers = new ArrayList<>(2);
-    private final List<Segment> held = new ArrayList<>(2);
+    private final List<Segment> retained = new ArrayList<>(2);
     private int bytes;
     private int messages;
     private long lastPhysical;
@@ -30,7 +30,7 @@ public final class Found {
         this.max = max;
     }
 
-    /** How a read ended; names and meanings are the original's {@code GetMessageStatus}. */
+    /** The outcome of a read. Names and meanings are those of Apache RocketMQ's {@code GetMessageStatus}. */
     public enum Status {
         FOUND,
         NO_MATCHED_MESSAGE,
@@ -45,7 +45,7 @@ public final class Found {
         return status;
     }
 
-    /** Queue offset to go on at. */
+    /** The queue offset at which the next read should start. */
     public long next() {
         return next;
     }
@@ -55,17 +55,17 @@ public final class Found {
         return min;
     }
 
-    /** Offset behind the queue's last message. */
+    /** The offset after the queue's last message. */
     public long max() {
         return max;
     }
 
-    /** The records, as they are in the log, big-endian; views of it. */
+    /** The records in their big-endian log format, as views of the log. */
     public List<ByteBuffer> buffers() {
         return buffers;
     }
 
-    /** Of all records. */
+    /** The total size of the records. */
     public int bytes() {
         return bytes;
     }
@@ -74,23 +74,23 @@ public final class Found {
         return messages;
     }
 
-    /** Where the last message is in the log. */
+    /** The commit log offset of the last message. */
     public long lastPhysical() {
         return lastPhysical;
     }
 
-    /** Lets go of the log. */
+    /** Releases the retained segments. */
     public void release() {
-        held.forEach(Segment::release);
-        held.clear();
+        retained.forEach(Segment::release);
+        retained.clear();
         buffers.clear();
     }
 
-    /** The same with another outcome. */
-    Found as(Status other, long goOnAt) {
-        Found changed = new Found(other, goOnAt, min, max);
+    /** Returns a copy with another status and next offset. */
+    Found as(Status other, long nextOffset) {
+        Found changed = new Found(other, nextOffset, min, max);
         changed.buffers.addAll(buffers);
-        changed.held.addAll(held);
+        changed.retained.addAll(retained);
         changed.bytes = bytes;
         changed.messages = messages;
         changed.lastPhysical = lastPhysical;
@@ -99,7 +99,7 @@ public final class Found {
 
     /** Whether the last record is in this segment, which is therefore retained. */
     boolean holds(Segment segment) {
-        return !held.isEmpty() && held.get(held.size() - 1) == segment;
+        return !retained.isEmpty() && retained.get(retained.size() - 1) == segment;
     }
 
     /** Adds a record of the second tier. All of them must be in one array, where adjacent ones share a buffer. */
@@ -123,7 +123,7 @@ public final class Found {
     void add(Segment segment, long physical, int size) {
         boolean known = holds(segment);
         if (!known) {
-            held.add(segment);
+            retained.add(segment);
         }
         if (known && lastEnd == physical) {
             ByteBuffer last = buffers.get(buffers.size() - 1);

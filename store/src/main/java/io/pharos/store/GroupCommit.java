@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings to the disk what senders wait for: all that came while the last group was on its way goes as the next one. Has a
- * thread of its own.
+ * Flushes the log for synchronous sends, on its own thread. All records that arrive during one flush form the next
+ * group.
  */
 final class GroupCommit {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
@@ -34,7 +34,7 @@ final class GroupCommit {
         thread.start();
     }
 
-    /** Waits until all is on the disk; the writer was closed before. */
+    /** Waits until everything is flushed. The writer must be closed first. */
     void join() throws InterruptedException {
         thread.join();
     }
@@ -50,7 +50,7 @@ final class GroupCommit {
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error unexpected) {
-            // Nobody is left to write: nothing more may be taken, and the folder not be called clean.
+            // Without this thread nothing is written, so appends must fail and the store must not be marked clean.
             writer.failed(new IOException(unexpected));
             throw unexpected;
         }
@@ -59,7 +59,7 @@ final class GroupCommit {
     private void commit(LogWriter.Group group) throws InterruptedException {
         StoreRefused earlier = writer.broken();
         if (earlier != null) {
-            // What is behind a part that did not get to the disk must not be acknowledged.
+            // Records after a part that was not flushed must not be acknowledged.
             writer.tracker().failAfter(writer.tracker().stored(), earlier);
             return;
         }
@@ -70,11 +70,11 @@ final class GroupCommit {
     }
 
     /**
-     * Brings a group to the disk. When the disk refuses, senders are told, and it is tried again until it succeeds:
-     * everything is still in memory, and writing it anew makes the system forget what it thought it had written. So a
-     * message may be stored after all that its sender was told was not; never the reverse.
+     * Writes and flushes a group. On failure the producers get an error, and the write is retried until it succeeds.
+     * The data is still in memory, and rewriting it marks its pages dirty again. A message may therefore be stored
+     * although its producer got an error, but never the reverse.
      *
-     * @return false when the store was closed before the disk took it
+     * @return false if the store was closed before the write succeeded
      */
     private boolean write(LogWriter.Group group) throws InterruptedException {
         boolean failed = false;
@@ -85,7 +85,7 @@ final class GroupCommit {
                     LOG.info(
                             "commit log writes resumed path=[{}]",
                             log.segments()[0].file().getParent());
-                    writer.goOn();
+                    writer.resumeAppends();
                 }
                 return true;
             } catch (IOException failure) {
@@ -96,7 +96,7 @@ final class GroupCommit {
                             failure);
                 }
                 failed = true;
-                StoreRefused unused = writer.hold(failure);
+                StoreRefused unused = writer.suspendAppends(failure);
                 if (!writer.pause(RETRY)) {
                     writer.failed(failure);
                     return false;
@@ -106,17 +106,17 @@ final class GroupCommit {
     }
 
     private void writeOnce(LogWriter.Group group) throws IOException {
-        Segment before = null;
+        Segment previous = null;
         for (WriteBuffer staging : group.staged()) {
-            if (before != null && before != staging.segment()) {
-                before.sync();
+            if (previous != null && previous != staging.segment()) {
+                previous.sync();
             }
             staging.write();
-            before = staging.segment();
+            previous = staging.segment();
         }
         writer.tracker().writtenTo(group.end());
-        if (before != null) {
-            before.sync();
+        if (previous != null) {
+            previous.sync();
         }
     }
 }

@@ -4,18 +4,18 @@ import io.pharos.store.internal.index.IndexFile;
 import io.pharos.store.internal.index.IndexLayout;
 
 /**
- * How the keys of messages are indexed. Immutable. The original's {@code messageIndexEnable}, {@code maxHashSlotNum} and
- * {@code maxIndexNum}; files of another size than these say are built anew.
+ * The settings of the key index: Apache RocketMQ's {@code messageIndexEnable}, {@code maxHashSlotNum} and {@code
+ * maxIndexNum}. Index files of another size are rebuilt. Immutable.
  *
- * @param enabled whether messages are found by their keys at all
- * @param hashSlots of each file; more make a search shorter; 1 or more
- * @param fileEntries of each file, one for each key of a message, and one that is never used; 2 or more
+ * @param enabled whether messages can be found by key
+ * @param hashSlots the hash slots per file, at least 1; more slots make a search faster
+ * @param fileEntries the entries per file, at least 2: one for each key of a message, and one that is never used
  */
 public record KeyIndexSettings(boolean enabled, int hashSlots, int fileEntries) {
-    /** The original's: files of 420 MB, of which the disk holds what was written. */
+    /** Apache RocketMQ's defaults: sparse files of 420 MB, which use disk space only as they are written. */
     public static final KeyIndexSettings DEFAULT = new KeyIndexSettings(true, 5_000_000, 20_000_000);
 
-    /** Checks the ranges; a value outside is named in an {@link IllegalArgumentException}. */
+    /** Throws an {@link IllegalArgumentException} that names any value out of range. */
     public KeyIndexSettings {
         if (hashSlots < 1) {
             throw new IllegalArgumentException("maxHashSlotNum is " + hashSlots + "; it must be 1 or more");
@@ -30,7 +30,7 @@ public record KeyIndexSettings(boolean enabled, int hashSlots, int fileEntries) 
         }
     }
 
-    /** No index. */
+    /** Returns a copy with the index disabled. */
     public KeyIndexSettings disabled() {
         return new KeyIndexSettings(false, hashSlots, fileEntries);
     }

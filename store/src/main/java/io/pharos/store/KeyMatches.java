@@ -4,12 +4,13 @@ import io.pharos.protocol.message.MessageRecord;
 import java.util.List;
 
 /**
- * Messages that have a key, and how far the index went then.
+ * The messages that have a key, and the progress of the index at the time of the query.
  *
- * @param messages in the order of the log; copies
- * @param indexedMillis store time of the last message in the index; 0 for none
- * @param indexedOffset where that is in the log; 0 for none
- * @param unsearchedToMillis messages in the second tier up to this store time may be missing; -1 if the search is complete
+ * @param messages copies of the records, in log order
+ * @param indexedMillis store time of the last indexed message; 0 for none
+ * @param indexedOffset commit log offset of the last indexed message; 0 for none
+ * @param unsearchedToMillis messages in the second tier up to this store time may be missing; -1 if the search is
+ *     complete
  */
 public record KeyMatches(
         List<MessageRecord> messages, long indexedMillis, long indexedOffset, long unsearchedToMillis) {

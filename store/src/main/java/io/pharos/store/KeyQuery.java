@@ -3,18 +3,18 @@ package io.pharos.store;
 import io.pharos.store.internal.index.RecordKeys;
 
 /**
- * Asks for messages by key or tag.
+ * A query for messages by key or tag.
  *
  * @param key one of the message's keys, or its unique key
  * @param isTag whether {@code key} is a tag instead
- * @param most of the newest are given; none when it is 0 or less
+ * @param most the maximum number of messages, of which the newest are returned; none if it is 0 or less
  * @param fromMillis store time, milliseconds since 1970
  * @param toMillis store time, inclusive
  */
 public record KeyQuery(String topic, String key, boolean isTag, int most, long fromMillis, long toMillis) {
-    /** By key, whenever it was stored. */
-    public static KeyQuery of(String topic, String key, int most) {
-        return new KeyQuery(topic, key, false, most, 0, Long.MAX_VALUE);
+    /** Creates a query by key without a time limit. */
+    public static KeyQuery of(String topic, String key, int maxMessages) {
+        return new KeyQuery(topic, key, false, maxMessages, 0, Long.MAX_VALUE);
     }
 
     int hash() {

@@ -14,28 +14,29 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the messages that an index proposes for one key: a hash says little, the record decides. Not thread-safe.
+ * Checks the candidates that the index finds for a key against their records, because hashes can collide. Not
+ * thread-safe.
  */
 final class KeySearch implements LongPredicate {
-    /** What fits an answer; one message is taken whatever its size. */
-    private static final int MOST_BYTES = 12 * 1024 * 1024;
+    /** The size limit of a response. The first message is accepted whatever its size. */
+    private static final int MAX_BYTES = 12 * 1024 * 1024;
 
-    /** Messages of other keys after which it gives up: only keys that were made to share a hash are so many. */
-    private static final int MOST_OTHERS = 10_000;
+    /** The search stops after this many messages of other keys. Only crafted hash collisions reach this number. */
+    private static final int MAX_COLLISIONS = 10_000;
 
     private final QueueReader reader;
     private final KeyQuery query;
     private final long from;
     private final List<MessageRecord> found = new ArrayList<>();
-    private long before = Long.MAX_VALUE;
+    private long previousOffset = Long.MAX_VALUE;
     private long bytes;
-    private int others;
+    private int collisions;
     private long unsearchedToMillis = -1;
 
     /**
-     * Has looked at none yet.
+     * Creates a search.
      *
-     * @param from what lies before this offset of the log belongs to a deleted topic of the name
+     * @param from records before this log offset belong to a deleted topic of the same name
      */
     KeySearch(QueueReader reader, KeyQuery query, long from) {
         this.reader = reader;
@@ -43,32 +44,32 @@ final class KeySearch implements LongPredicate {
         this.from = from;
     }
 
-    /** Takes the message at an offset, when it is one; false when no more are wanted. */
+    /** Collects the message at an offset if it matches. Returns false to stop the search. */
     @Override
     public boolean test(long physicalOffset) {
-        if (found.size() >= query.most() || physicalOffset < from || others == MOST_OTHERS) {
+        if (found.size() >= query.most() || physicalOffset < from || collisions == MAX_COLLISIONS) {
             return false;
         }
-        if (physicalOffset >= before) {
-            // Proposed twice.
+        if (physicalOffset >= previousOffset) {
+            // The index has returned this offset twice.
             return true;
         }
-        before = physicalOffset;
-        others++;
-        return reader.withRecord(physicalOffset, this::take, true);
+        previousOffset = physicalOffset;
+        collisions++;
+        return reader.withRecord(physicalOffset, this::collect, true);
     }
 
-    private boolean take(MessageRecord record) {
+    private boolean collect(MessageRecord record) {
         if (!hasKey(record)) {
             return true;
         }
-        others--;
+        collisions--;
         long millis = record.storeMillis();
         if (millis < query.fromMillis() || millis > query.toMillis() || !record.bodyIsIntact()) {
             return true;
         }
         bytes += record.size();
-        if (!found.isEmpty() && bytes > MOST_BYTES) {
+        if (!found.isEmpty() && bytes > MAX_BYTES) {
             return false;
         }
         found.add(record.copy());
@@ -104,7 +105,7 @@ final class KeySearch implements LongPredicate {
                             query.fromMillis(),
                             query.toMillis(),
                             logStart,
-                            record -> known.contains(record.physicalOffset()) || (take(record) && wantsMore()));
+                            record -> known.contains(record.physicalOffset()) || (collect(record) && wantsMore()));
         } catch (IOException outage) {
             if (known.isEmpty()) {
                 throw new UncheckedIOException(outage);
@@ -114,7 +115,7 @@ final class KeySearch implements LongPredicate {
     }
 
     private boolean wantsMore() {
-        return found.size() < query.most() && bytes <= MOST_BYTES;
+        return found.size() < query.most() && bytes <= MAX_BYTES;
     }
 
     /** Ends the search. */

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the log to the disk when nobody waits for it. After a failure the system calls the same pages clean,
- * whether they are on the disk or not: what may not be there is written anew from memory, until the disk has it, and
- * nothing more is stored meanwhile. Confined to one thread, but for {@link #flushTo} and {@link #flushedTo}.
+ * Flushes the log in asynchronous flush mode. After a failed flush, the kernel marks the pages clean whether they
+ * reached the disk or not. The unflushed range is therefore rewritten from memory until a flush succeeds, and appends
+ * are rejected meanwhile. Confined to one thread, except for {@link #flushTo} and {@link #flushedTo}.
  */
 final class LogFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(LogFlusher.class);
@@ -26,8 +26,8 @@ final class LogFlusher {
     private volatile long flushed;
     private long thoroughNanos;
 
-    /** Whether what is behind {@link #flushed} may look as if it were on the disk; changed with this locked. */
-    private volatile boolean doubtful;
+    /** Whether pages after {@link #flushed} may be marked clean without being on disk. Changed under this lock. */
+    private volatile boolean needsRewrite;
 
     private volatile long failedNanos;
 
@@ -60,12 +60,12 @@ final class LogFlusher {
 
     void flushIfDue() {
         long now = clock.monotonicNanos();
-        if (doubtful && now - failedNanos < RETRY.toNanos()) {
+        if (needsRewrite && now - failedNanos < RETRY.toNanos()) {
             return;
         }
         long dirty = log.end() - flushed;
         boolean thorough =
-                doubtful || now - thoroughNanos >= settings.flushThorough().toNanos();
+                needsRewrite || now - thoroughNanos >= settings.flushThorough().toNanos();
         if (dirty >= settings.flushLeastBytes() || (thorough && dirty > 0)) {
             boolean unused = flushTo(log.end());
         }
@@ -74,26 +74,26 @@ final class LogFlusher {
         }
     }
 
-    /** Brings everything before an offset to the disk; false when the disk does not take it. */
+    /** Flushes everything before an offset. Returns false on failure. */
     synchronized boolean flushTo(long offset) {
         try {
-            if (doubtful) {
-                writeAnew();
+            if (needsRewrite) {
+                rewrite();
             } else {
                 sync(Math.min(offset, log.end()));
             }
             return writer.broken() == null;
         } catch (IOException failure) {
-            if (!doubtful) {
+            if (!needsRewrite) {
                 LOG.error(
                         "commit log flush failed, rewriting the unflushed data; check the disk path=[{}] from=[{}]",
                         settings.commitLog(),
                         flushed,
                         failure);
             }
-            doubtful = true;
+            needsRewrite = true;
             failedNanos = clock.monotonicNanos();
-            StoreRefused unused = writer.hold(failure);
+            StoreRefused unused = writer.suspendAppends(failure);
             return false;
         }
     }
@@ -102,7 +102,7 @@ final class LogFlusher {
         while (flushed < offset) {
             Segment segment = log.segmentOf(flushed);
             if (segment == null || !segment.retain()) {
-                // Deleted since; go on at what is there.
+                // The segment was deleted meanwhile, so continue at the start of the log.
                 flushed = log.start() > flushed ? Math.min(offset, log.start()) : offset;
                 continue;
             }
@@ -115,8 +115,8 @@ final class LogFlusher {
         }
     }
 
-    /** Writes what may not be on the disk, and goes on when it is. Nothing is stored meanwhile. */
-    private void writeAnew() throws IOException {
+    /** Rewrites and flushes the range that may not be on disk, then resumes appends. They are rejected meanwhile. */
+    private void rewrite() throws IOException {
         long end = log.end();
         long lost = -1;
         for (long at = flushed; at < end; ) {
@@ -135,7 +135,7 @@ final class LogFlusher {
             }
         }
         sync(end);
-        doubtful = false;
+        needsRewrite = false;
         if (lost >= 0) {
             LOG.error(
                     "messages lost by the disk, the next start says which path=[{}] from=[{}]",
@@ -145,10 +145,10 @@ final class LogFlusher {
             return;
         }
         LOG.info("commit log flush recovered path=[{}]", settings.commitLog());
-        writer.goOn();
+        writer.resumeAppends();
     }
 
-    /** Where the system has something else than what was written; negative when nothing is lost. */
+    /** Returns the first offset whose data differs from what was written; negative if nothing is lost. */
     private static long firstLost(Segment segment, long from, long to) {
         long at = from;
         while (at < to && !Records.isEndOfSegment(segment, at)) {

@@ -30,22 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends to the log: one at a time, on the thread that asks. Records are put together in memory of our own ({@link
- * WriteBuffer}). When nobody waits for the disk, they are written at once and may be read; when somebody does, {@link
- * GroupCommit} writes them. Never through the mapping that readers have: each page that is dirtied there stops all cores
- * when it goes to the disk, and takes its whole large page along.
+ * Appends to the log, one append at a time, on the caller's thread. Records are encoded into a {@link WriteBuffer}.
+ * With asynchronous flush they are written at once and become readable; with synchronous flush {@link GroupCommit}
+ * writes them.
+ *
+ * <p>Writes never go through the readers' mapping. Flushing a page that was dirtied through a mapping interrupts all
+ * cores, and writes the whole large page that contains it.
  */
 final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
     private static final int STAGING_BYTES = 4 * 1024 * 1024;
-    private static final long MOST_STAGED_BYTES = 64L * 1024 * 1024;
+    private static final long MAX_STAGED_BYTES = 64L * 1024 * 1024;
 
-    /** A clock that goes back further than this takes store times along: it was wrong before. */
-    private static final long MOST_BACK_MILLIS = 1_000;
+    /** If the clock goes back further than this, store times follow it, because it was wrong before. */
+    private static final long MAX_CLOCK_REGRESSION_MILLIS = 1_000;
 
     /** Consume queue entries that may wait for their files: 80 MB. */
-    private static final long MOST_ENTRIES_IN_MEMORY = 4_000_000;
+    private static final long MAX_ENTRIES_IN_MEMORY = 4_000_000;
 
     private final CommitLog log;
     private final Queues queues;
@@ -65,19 +67,19 @@ final class LogWriter {
     private long stagedBytes;
     private boolean idle;
 
-    /** Store times go back behind this only with a clock that was far ahead. */
+    /** Store times fall below this value only after the clock was far ahead. */
     private long lastStoreMillis;
 
     private long lastRecord;
 
     private volatile @Nullable StoreRefused refusal;
-    private volatile @Nullable StoreRefused stuck;
+    private volatile @Nullable StoreRefused suspension;
     private volatile @Nullable StoreRefused fence;
     private volatile @Nullable StoreRefused broken;
     private volatile long busySince;
     private volatile boolean busy;
     private volatile long oldestPendingNanos;
-    private volatile boolean waited;
+    private volatile boolean hasPendingGroup;
     private volatile boolean closed;
 
     LogWriter(StoreLoader.Opened opened, StoreSettings settings, Clock clock, ArrivalListener arrivals) {
@@ -98,10 +100,10 @@ final class LogWriter {
     }
 
     /** Refuses new messages because of the broker's role; null accepts them. No append is in progress on return. */
-    void fence(@Nullable StoreRefused why) {
+    void fence(@Nullable StoreRefused reason) {
         lock.lock();
         try {
-            fence = why;
+            fence = reason;
         } finally {
             lock.unlock();
         }
@@ -111,7 +113,7 @@ final class LogWriter {
         return fence != null;
     }
 
-    /** The log ends at another offset, after a truncation or a new start. */
+    /** Moves the end of the log, after a truncation or a change of its start. */
     void reset(long end) {
         lock.lock();
         try {
@@ -122,7 +124,7 @@ final class LogWriter {
         }
     }
 
-    /** How far the log is. */
+    /** Returns the current end of the log. */
     LogPosition mark() {
         lock.lock();
         try {
@@ -132,7 +134,7 @@ final class LogWriter {
         }
     }
 
-    /** Does something that takes no time while the log and its queues stay as they are. */
+    /** Runs a quick action while nothing is appended to the log and its queues. */
     boolean withAppendsPaused(BooleanSupplier action) {
         lock.lock();
         try {
@@ -142,28 +144,28 @@ final class LogWriter {
         }
     }
 
-    /** Refuses all that comes from now on; null takes it again. */
-    void refuse(@Nullable StoreRefused why) {
-        refusal = why;
+    /** Rejects new messages for the given reason; null accepts them again. */
+    void refuse(@Nullable StoreRefused reason) {
+        refusal = reason;
     }
 
-    /** What happened to the disk, after which nothing is written any more; null when all is well. */
+    /** The disk failure that has stopped all writes for good; null if there is none. */
     @Nullable
     StoreRefused broken() {
         return broken;
     }
 
-    /** How long the append that is under way has been, in nanoseconds; 0 when none is. */
+    /** The duration of the append in progress, in nanoseconds; 0 if there is none. */
     long busyNanos() {
         return busy ? clock.monotonicNanos() - busySince : 0;
     }
 
     /**
-     * Appends messages of one queue, one behind the other in one segment.
+     * Appends messages of one queue consecutively in one segment.
      *
-     * @param wait whether the future is to complete only when they are on the disk, where the store does that at all; in any
-     *     case not before a killed process would leave them behind
-     * @throws StoreRefused when they are not taken; nothing was appended then
+     * @param wait whether the future completes only after the flush, in synchronous flush mode. It never completes
+     *     before the messages would survive a process crash
+     * @throws StoreRefused if the messages are rejected; nothing was appended then
      */
     CompletableFuture<Appended> append(PendingRecords records, boolean wait) {
         return append(records, wait, false);
@@ -176,19 +178,19 @@ final class LogWriter {
         ConsumeQueue queue = queueOf(records);
         CompletableFuture<Appended> future;
         long end;
-        takeTurn();
+        lockWithTimeout();
         try {
             busySince = clock.monotonicNanos();
             busy = true;
             refuseIfNeeded(state);
             if (queue.isDeleted()) {
-                // Its topic was deleted this moment and begins anew.
+                // The topic was just deleted, so the message starts a new queue.
                 queue = queueOf(records);
             }
             future = tracker.track(queue, write(records, queue), wait);
             end = log.end();
         } catch (IOException failure) {
-            // Nothing has changed: the next one may find the disk in a better state.
+            // Nothing has changed, and the next append may succeed.
             throw unavailable(failure);
         } finally {
             busy = false;
@@ -202,7 +204,7 @@ final class LogWriter {
 
     /** Appends records of another replica as they are. Blocks while too much waits for a synchronous flush. */
     void append(RawBatch batch) throws IOException {
-        awaitStored(batch.offset() - MOST_STAGED_BYTES / 4);
+        awaitStored(batch.offset() - MAX_STAGED_BYTES / 4);
         lock.lock();
         try {
             if (fence == null || batch.offset() != log.end()) {
@@ -274,9 +276,9 @@ final class LogWriter {
     }
 
     private void requireHealthy() throws IOException {
-        StoreRefused why = failure();
-        if (why != null) {
-            throw new IOException(why.getMessage());
+        StoreRefused reason = failure();
+        if (reason != null) {
+            throw new IOException(reason.getMessage());
         }
     }
 
@@ -296,20 +298,20 @@ final class LogWriter {
         if (held > limit) {
             throw busy("a commit log write has been blocked for " + held / 1_000_000 + " ms");
         }
-        long waiting = waited ? clock.monotonicNanos() - oldestPendingNanos : 0;
+        long waiting = hasPendingGroup ? clock.monotonicNanos() - oldestPendingNanos : 0;
         if (waiting > limit) {
             throw busy("the disk has been busy for " + waiting / 1_000_000 + " ms with earlier messages");
         }
-        if (queues.inMemory() > MOST_ENTRIES_IN_MEMORY) {
+        if (queues.inMemory() > MAX_ENTRIES_IN_MEMORY) {
             throw busy("consume queue writes are failing, " + queues.inMemory() + " entries wait");
         }
     }
 
     /**
-     * Takes the lock. While the disk keeps one sender in it others wait no longer than a message may: all event loops would
-     * stand here, and nobody be left to say that the broker is busy.
+     * Acquires the lock with the busy timeout. Otherwise, while the disk blocks one send, all event loops would wait
+     * here and none could respond that the broker is busy.
      */
-    private void takeTurn() {
+    private void lockWithTimeout() {
         if (lock.tryLock()) {
             return;
         }
@@ -325,20 +327,20 @@ final class LogWriter {
     }
 
     private void refuseIfNeeded(boolean state) {
-        StoreRefused why = fence;
-        if (why == null) {
-            why = state ? failure() : refusal();
+        StoreRefused reason = fence;
+        if (reason == null) {
+            reason = state ? failure() : refusal();
         }
-        if (why != null) {
-            throw why;
+        if (reason != null) {
+            throw reason;
         }
     }
 
     /** Why the disk accepts no messages at present; null if it does. */
     @Nullable
     StoreRefused refusal() {
-        StoreRefused why = failure();
-        return why == null ? refusal : why;
+        StoreRefused reason = failure();
+        return reason == null ? refusal : reason;
     }
 
     /** Why the role accepts no messages; null on a master. */
@@ -348,14 +350,14 @@ final class LogWriter {
     }
 
     private @Nullable StoreRefused failure() {
-        StoreRefused why = broken;
-        return why != null ? why : closed ? closedNow() : stuck;
+        StoreRefused reason = broken;
+        return reason != null ? reason : closed ? closedNow() : suspension;
     }
 
-    private static StoreRefused busy(String why) {
+    private static StoreRefused busy(String reason) {
         return new StoreRefused(
                 StoreRefused.Reason.BUSY,
-                "[PC_SYNCHRONIZED]broker busy: " + why + "; retry, or send to another broker");
+                "[PC_SYNCHRONIZED]broker busy: " + reason + "; retry, or send to another broker");
     }
 
     static StoreRefused closedNow() {
@@ -369,7 +371,7 @@ final class LogWriter {
                         + "; check the disk or free space on it, writes resume automatically");
     }
 
-    /** Ends all writing: what happened to the disk is not known any more. */
+    /** Stops all writes for good, because the state of the data on disk is unknown. */
     void failed(IOException failure) {
         broken = new StoreRefused(
                 StoreRefused.Reason.UNAVAILABLE,
@@ -378,26 +380,26 @@ final class LogWriter {
     }
 
     /**
-     * Refuses all that comes until {@link #goOn()}, and answers those who wait: the disk does not take what was written. When
-     * this returns the log does not grow any more.
+     * Rejects appends until {@link #resumeAppends()} and fails the waiting ones, because the disk does not accept
+     * written data. The log no longer grows once this method returns.
      *
-     * @return why
+     * @return the reason for the rejections
      */
-    StoreRefused hold(IOException failure) {
-        StoreRefused why = unavailable(failure);
-        stuck = why;
+    StoreRefused suspendAppends(IOException failure) {
+        StoreRefused reason = unavailable(failure);
+        suspension = reason;
         // Waits for an append in progress.
         long end = mark().end();
-        tracker.failAfter(settings.syncFlush() ? tracker.stored() : end, why);
-        return why;
+        tracker.failAfter(settings.syncFlush() ? tracker.stored() : end, reason);
+        return reason;
     }
 
-    /** The disk has taken everything that was held. */
-    void goOn() {
-        stuck = null;
+    /** Accepts appends again, after all pending data has been flushed. */
+    void resumeAppends() {
+        suspension = null;
     }
 
-    /** Waits a while, or until the store is closed; false when it was closed before. */
+    /** Waits for the given time or until the store is closed. Returns false if it was already closed. */
     boolean pause(Duration time) throws InterruptedException {
         lock.lock();
         try {
@@ -427,7 +429,7 @@ final class LogWriter {
         long at = log.end();
         WriteBuffer staging = stagingFor(segment, at, total);
         long wall = clock.wallMillis();
-        long millis = lastStoreMillis - wall > MOST_BACK_MILLIS ? wall : Math.max(lastStoreMillis, wall);
+        long millis = lastStoreMillis - wall > MAX_CLOCK_REGRESSION_MILLIS ? wall : Math.max(lastStoreMillis, wall);
         lastStoreMillis = millis;
         long[] offsets = new long[records.count()];
         long first = queue.next();
@@ -447,7 +449,7 @@ final class LogWriter {
         return new Appended(offsets, first, millis, total, Appended.Outcome.COMPLETE);
     }
 
-    /** The segment with room for some bytes at the log's end; a full one is closed with a blank record. */
+    /** Returns the segment that can hold a size at the end of the log. A full one is closed with a blank record. */
     private Segment segmentFor(int size) throws IOException {
         long end = log.end();
         Segment segment = log.segmentFor(end);
@@ -462,35 +464,37 @@ final class LogWriter {
         return log.segmentFor(segment.end());
     }
 
-    /** Where records are put together that are to be at an offset. */
+    /** Returns the buffer in which to encode the records for an offset. */
     private WriteBuffer stagingFor(Segment segment, long at, int size) throws IOException {
         if (!settings.syncFlush()) {
-            return unused(segment, at, size);
+            return emptyBuffer(segment, at, size);
         }
         WriteBuffer last = staged.peekLast();
         if (last != null && last.hasCapacityFor(segment, at, size)) {
             return last;
         }
-        if (stagedBytes + size > MOST_STAGED_BYTES && stagedBytes > 0) {
+        if (stagedBytes + size > MAX_STAGED_BYTES && stagedBytes > 0) {
             throw busy(stagedBytes + " bytes wait for the disk");
         }
-        WriteBuffer added = unused(segment, at, size);
+        WriteBuffer added = emptyBuffer(segment, at, size);
         staged.add(added);
         return added;
     }
 
-    private WriteBuffer unused(Segment segment, long at, int size) {
-        WriteBuffer there = size <= STAGING_BYTES ? spare.poll() : null;
-        return there == null ? new WriteBuffer(Math.max(STAGING_BYTES, size), segment, at) : there.restart(segment, at);
+    private WriteBuffer emptyBuffer(Segment segment, long at, int size) {
+        WriteBuffer reusable = size <= STAGING_BYTES ? spare.poll() : null;
+        return reusable == null
+                ? new WriteBuffer(Math.max(STAGING_BYTES, size), segment, at)
+                : reusable.restart(segment, at);
     }
 
-    private void keep(WriteBuffer staging) {
+    private void keepForReuse(WriteBuffer staging) {
         if (staging.capacity() == STAGING_BYTES && spare.size() < 2) {
             spare.add(staging);
         }
     }
 
-    /** More records are ready: they are written, or go with the next group. */
+    /** Writes newly encoded records, or adds them to the next group commit. */
     private void complete(WriteBuffer staging, int size) throws IOException {
         staging.add(size);
         if (settings.syncFlush()) {
@@ -503,15 +507,15 @@ final class LogWriter {
         try {
             staging.append();
         } finally {
-            keep(staging);
+            keepForReuse(staging);
         }
     }
 
     private void beginGroup() {
         firstStagedNanos = clock.monotonicNanos();
-        if (!waited) {
+        if (!hasPendingGroup) {
             oldestPendingNanos = firstStagedNanos;
-            waited = true;
+            hasPendingGroup = true;
         }
         if (idle) {
             work.signal();
@@ -519,16 +523,16 @@ final class LogWriter {
     }
 
     /**
-     * What is to be brought to the disk next; waits for it.
+     * Waits for the next group to flush.
      *
-     * @return null when the store is closed and nothing is left
+     * @return null if the store is closed and nothing is left
      */
     @Nullable
     Group take() throws InterruptedException {
         lock.lock();
         try {
             while (stagedBytes == 0) {
-                waited = false;
+                hasPendingGroup = false;
                 if (closed) {
                     return null;
                 }
@@ -547,18 +551,18 @@ final class LogWriter {
         }
     }
 
-    /** Takes back what a group was written from. */
+    /** Takes back the buffers of a group for reuse. */
     void recycle(Group group) {
         lock.lock();
         try {
-            group.staged().forEach(this::keep);
+            group.staged().forEach(this::keepForReuse);
             committed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Takes nothing more; what was taken is still brought to the disk. */
+    /** Rejects further appends. Those already accepted are still flushed. */
     void close() {
         lock.lock();
         try {
@@ -570,9 +574,9 @@ final class LogWriter {
     }
 
     /**
-     * What is brought to the disk together.
+     * Records that are flushed together.
      *
-     * @param end of the log behind them
+     * @param end the log offset after them
      */
     record Group(List<WriteBuffer> staged, long end) {}
 

@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages on the disk: appended to one log, found by queue and offset. Thread-safe.
+ * Stores messages on disk: they are appended to one commit log, and found by queue and offset. Thread-safe.
  *
- * <p>What {@link #append} has acknowledged under synchronous flush is there after any crash; nothing that was not
- * written whole is ever given out. The folder is the original's.
+ * <p>A message that {@link #append} has acknowledged under synchronous flush survives any crash. A partly written
+ * message is never delivered. The directory layout is that of Apache RocketMQ.
  */
 public final class MessageStore implements AutoCloseable {
     /** As the message count of a read: only the limits on bytes and scanned entries apply. */
@@ -43,17 +43,17 @@ public final class MessageStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageStore.class);
     private static final Duration WRITE_PERIOD = Duration.ofMillis(200);
-    private static final Duration LOOK_PERIOD = Duration.ofSeconds(1);
+    private static final Duration DISK_CHECK_PERIOD = Duration.ofSeconds(1);
     private static final Duration CHECKPOINT_PERIOD = Duration.ofSeconds(10);
 
-    /** What a stop may take for consume queues that are not on the disk; the next start reads the log for the others. */
-    private static final Duration WHOLE_CHECKPOINT = Duration.ofSeconds(10);
+    /** How long a shutdown may spend flushing consume queues. The next startup rebuilds the rest from the log. */
+    private static final Duration FULL_CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration OVERDUE_PERIOD = Duration.ofMillis(250);
 
     private volatile StoreSettings settings;
     private Scheduler.@Nullable Cancellation periodicFlush;
-    private final StoreDirectory folder;
+    private final StoreDirectory directory;
     private final CommitLog log;
     private final Queues queues;
     private final QueueReader reader;
@@ -72,14 +72,14 @@ public final class MessageStore implements AutoCloseable {
 
     private MessageStore(
             StoreSettings settings,
-            StoreDirectory folder,
+            StoreDirectory directory,
             StoreLoader.Opened opened,
             QueueReader reader,
             LogWriter writer,
             Retention retention,
             Clock clock) {
         this.settings = settings;
-        this.folder = folder;
+        this.directory = directory;
         this.opened = opened;
         this.reader = reader;
         this.writer = writer;
@@ -94,10 +94,10 @@ public final class MessageStore implements AutoCloseable {
         deletion = new TopicDeletion(queues, writer, this::checkpoint);
         Truncation truncation = new Truncation(opened, writer, flusher, checkpoints, indexing);
         replica = new StoreReplica(
-                opened, writer, flusher, retention, truncation, reader.corruptRecords(), settings, folder.crashed());
+                opened, writer, flusher, retention, truncation, reader.corruptRecords(), settings, directory.crashed());
     }
 
-    /** As the other, with the original's {@link RetentionSettings}. */
+    /** Opens a store with Apache RocketMQ's default {@link RetentionSettings}. */
     public static MessageStore open(
             StoreSettings settings, ReadLimits limits, long memoryBytes, Clock clock, ArrivalListener arrivals)
             throws IOException {
@@ -105,11 +105,11 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Opens a folder, and puts right what a crash has left.
+     * Opens a store directory, and recovers it after a crash.
      *
-     * @param memoryBytes what lies no further than this from the log's end is read as if from memory
-     * @param arrivals hears of messages that may be read
-     * @throws IOException naming the file and the remedy, when the folder cannot be used
+     * @param memoryBytes data within this distance of the log's end is assumed to be in the page cache
+     * @param arrivals notified when messages become readable
+     * @throws IOException if the directory cannot be used; the message names the file and the remedy
      */
     public static MessageStore open(
             StoreSettings settings,
@@ -132,7 +132,7 @@ public final class MessageStore implements AutoCloseable {
             DiskSpace disk)
             throws IOException {
         return load(settings, retention, limits, memoryBytes, clock, arrivals, disk)
-                .begin();
+                .startTasks();
     }
 
     /** Opens a fenced store in which records after the last checkpoint stay hidden until the replicas confirm them. */
@@ -158,7 +158,7 @@ public final class MessageStore implements AutoCloseable {
             store.close();
             throw failure;
         }
-        return store.begin();
+        return store.startTasks();
     }
 
     private static MessageStore load(
@@ -170,33 +170,33 @@ public final class MessageStore implements AutoCloseable {
             ArrivalListener arrivals,
             DiskSpace disk)
             throws IOException {
-        long began = clock.monotonicNanos();
-        StoreDirectory folder = StoreDirectory.open(settings.root(), settings.commitLog());
+        long startNanos = clock.monotonicNanos();
+        StoreDirectory directory = StoreDirectory.open(settings.root(), settings.commitLog());
         try {
-            Retention.deleteRest(settings.root());
-            StoreLoader.Opened opened = new StoreLoader(settings.layout(), folder.crashed()).open();
+            Retention.deleteLeftovers(settings.root());
+            StoreLoader.Opened opened = new StoreLoader(settings.layout(), directory.crashed()).open();
             opened.report().forEach(line -> LOG.warn("store put right what=[{}]", line));
             LOG.info(
                     "store opened folder=[{}] crashed=[{}] from=[{}] to=[{}] recordsRead=[{}] millis=[{}]",
                     settings.root(),
-                    folder.crashed(),
+                    directory.crashed(),
                     opened.log().start(),
                     opened.log().end(),
                     opened.records(),
-                    (clock.monotonicNanos() - began) / 1_000_000);
-            folder.markInUse();
+                    (clock.monotonicNanos() - startNanos) / 1_000_000);
+            directory.markInUse();
             QueueReader reader = new QueueReader(opened.log(), opened.queues(), limits, memoryBytes);
             LogWriter writer = new LogWriter(opened, settings, clock, arrivals);
-            Retention keeper = new Retention(settings, retention, opened, writer, disk, clock);
-            return new MessageStore(settings, folder, opened, reader, writer, keeper, clock);
+            Retention cleaner = new Retention(settings, retention, opened, writer, disk, clock);
+            return new MessageStore(settings, directory, opened, reader, writer, cleaner, clock);
         } catch (IOException | RuntimeException failure) {
-            folder.close();
+            directory.close();
             throw failure;
         }
     }
 
-    private MessageStore begin() {
-        retention.look();
+    private MessageStore startTasks() {
+        retention.checkDiskUsage();
         flushing.every(OVERDUE_PERIOD, () -> writer.tracker().expire(settings.syncTimeout()));
         if (commit != null) {
             commit.start();
@@ -204,10 +204,10 @@ public final class MessageStore implements AutoCloseable {
             periodicFlush = flushing.every(settings.flushInterval(), flusher::flushIfDue);
         }
         if (opened.records() > 0) {
-            // What was read now is not read again after the next crash.
+            // A checkpoint now saves the next recovery from reading the same records again.
             indexing.execute(checkpoints::make);
         }
-        // First, because a checkpoint takes its time, and the writer would have to create the segment.
+        // This task comes first. Otherwise a slow checkpoint could leave the writer to create the segment.
         indexing.every(
                 WRITE_PERIOD,
                 new RepeatedWork("creating the next commit log segment failed, retrying", log::growAhead));
@@ -217,7 +217,7 @@ public final class MessageStore implements AutoCloseable {
                         "consume queue write failed, retrying; the entries stay in memory", checkpoints::write));
         indexing.every(WRITE_PERIOD, opened.keys()::work);
         indexing.every(WRITE_PERIOD, () -> retention.step(checkpoints));
-        indexing.every(LOOK_PERIOD, retention::look);
+        indexing.every(DISK_CHECK_PERIOD, retention::checkDiskUsage);
         indexing.every(CHECKPOINT_PERIOD, checkpoints::make);
         return this;
     }
@@ -237,12 +237,12 @@ public final class MessageStore implements AutoCloseable {
         return new StoreExpiry(queues, reader, retention);
     }
 
-    /** Records that had to be read to open the folder, because the last checkpoint did not vouch for them. */
+    /** The number of records that were read at startup because the last checkpoint did not cover them. */
     public long recordsRead() {
         return opened.records();
     }
 
-    /** What was put right when the folder was opened: a sentence each. */
+    /** The repairs made at startup, one sentence each. */
     public List<String> report() {
         return opened.report();
     }
@@ -250,17 +250,17 @@ public final class MessageStore implements AutoCloseable {
     /**
      * Stores a message.
      *
-     * @param wait whether the future waits for the disk, where the store was told to do that at all; if not, it waits until the
-     *     system has the message, which outlives the process
-     * @return where it went; {@link Appended#durable()} is false when the disk did not have it in time. Completes
-     *     exceptionally with {@link StoreRefused} when the disk failed meanwhile
-     * @throws StoreRefused when it is not taken; nothing was stored then
+     * @param wait whether the future waits for the flush, in synchronous flush mode. Otherwise it waits until the
+     *     message is in the page cache, which survives a process crash
+     * @return the message's position; {@link Appended#durable()} is false if the flush timed out. Completes
+     *     exceptionally with {@link StoreRefused} if the disk fails meanwhile
+     * @throws StoreRefused if the message is rejected; nothing was stored then
      */
     public CompletableFuture<Appended> append(Message message, boolean wait) {
         return writer.append(MessageEncoding.of(List.of(message), settings), wait);
     }
 
-    /** Stores messages of one queue together, one behind the other; all or none. See {@link #append}. */
+    /** Stores messages of one queue consecutively and atomically. See {@link #append}. */
     public CompletableFuture<Appended> appendAll(List<Message> messages, boolean wait) {
         return writer.append(MessageEncoding.of(messages, settings), wait);
     }
@@ -282,24 +282,25 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Reads messages of a queue. Old ones come from the disk, for which the caller waits.
+     * Reads messages of a queue. Blocks on disk I/O for old messages.
      *
-     * @param offset of the first wanted
-     * @param most messages, at least 1
-     * @param mostBytes of all; the first is given whatever its size
-     * @throws IOException when it cannot be told what is there
+     * @param offset the queue offset of the first message
+     * @param maxMessages at least 1
+     * @param maxBytes the limit on the total size; the first message is returned whatever its size
+     * @throws IOException if the queue's content cannot be determined
      */
-    public Found read(String topic, int queueId, long offset, int most, int mostBytes, TagFilter filter)
+    public Found read(String topic, int queueId, long offset, int maxMessages, int maxBytes, TagFilter filter)
             throws IOException {
-        Found found = reader.read(topic, queueId, offset, most, mostBytes, filter, true);
+        Found found = reader.read(topic, queueId, offset, maxMessages, maxBytes, filter, true);
         queues.trim();
         return Objects.requireNonNull(found);
     }
 
-    /** As {@link #read}, for threads that others wait for: null when the messages are likely on the disk alone. */
+    /** As {@link #read}, for threads that must not block. Returns null if the messages are probably only on disk. */
     public @Nullable Found readFromMemory(
-            String topic, int queueId, long offset, int most, int mostBytes, TagFilter filter) throws IOException {
-        Found found = reader.read(topic, queueId, offset, most, mostBytes, filter, false);
+            String topic, int queueId, long offset, int maxMessages, int maxBytes, TagFilter filter)
+            throws IOException {
+        Found found = reader.read(topic, queueId, offset, maxMessages, maxBytes, filter, false);
         queues.trim();
         return found;
     }
@@ -316,7 +317,7 @@ public final class MessageStore implements AutoCloseable {
         return queue == null ? 0 : reader.min(queue);
     }
 
-    /** Offset behind a queue's last message; 0 for a queue without any. */
+    /** Offset after a queue's last message; 0 for a queue without any. */
     public long maxOffset(String topic, int queueId) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
         return queue == null ? 0 : queue.readable();
@@ -328,14 +329,14 @@ public final class MessageStore implements AutoCloseable {
         return queue == null ? 0 : queue.endAtStart();
     }
 
-    /** Whether there is a queue that nobody has used since the start: whoever does waits for the disk. */
+    /** Whether a queue exists but has not been opened since startup, so that the next access blocks on disk I/O. */
     public boolean isUnopened(String topic, int queueId) {
         return queues.isUnopened(topic, queueId);
     }
 
-    /** Whether there is a queue with or without messages. */
+    /** Whether a queue exists, with or without messages. */
     public boolean hasQueue(String topic, int queueId) {
-        // In this order: one that is opened meanwhile is in use by then.
+        // The order matters: a queue that is opened between the two checks is in use by the second.
         return queues.isUnopened(topic, queueId) || queues.inUse(topic, queueId) != null;
     }
 
@@ -350,7 +351,7 @@ public final class MessageStore implements AutoCloseable {
         return queue != null && reader.isInMemory(queue, offset);
     }
 
-    /** Whether what is at an offset of the log can be read without waiting for the disk. */
+    /** Whether the record at a commit log offset can be read without disk I/O. */
     public boolean isInMemory(long physicalOffset) {
         return !reader.mayBeOnDisk(physicalOffset);
     }
@@ -358,8 +359,8 @@ public final class MessageStore implements AutoCloseable {
     /**
      * Finds an offset by store time.
      *
-     * @param lower true: the first message at or after the time, the max offset when all are older; false: the last at or
-     *     before it, the min offset when all are younger
+     * @param lower true: the first message at or after the time, the max offset when all are older; false: the last at
+     *     or before it, the min offset when all are newer
      */
     public long offsetByTime(String topic, int queueId, long millis, boolean lower) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
@@ -375,18 +376,18 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * When the oldest message of the log was stored, milliseconds since 1970; -1 when there is none, or the disk cannot read it.
+     * The store time of the log's oldest message, in milliseconds since 1970; -1 if there is none or it is unreadable.
      *
-     * @throws java.io.UncheckedIOException when the disk does not answer
+     * @throws java.io.UncheckedIOException if the disk does not respond
      */
     public long earliestTime() {
         return reader.withRecord(log.start(), MessageRecord::storeMillis, -1L);
     }
 
     /**
-     * A copy of the record at an offset of the log; empty when none begins there, or the disk has damaged it.
+     * Returns a copy of the record at a commit log offset; empty if none starts there or it is corrupt.
      *
-     * @throws java.io.UncheckedIOException when the disk does not answer
+     * @throws java.io.UncheckedIOException if the disk does not respond
      */
     public Optional<MessageRecord> recordAt(long physicalOffset) {
         return reader.copyOf(physicalOffset);
@@ -398,10 +399,10 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Finds messages by key; those that were stored before this call are among them, but for what the disk has damaged, and
-     * what is older than 10,000 messages of other keys that share the key's hash.
+     * Finds messages by key. The search covers all messages stored before this call, except corrupt ones and those
+     * older than 10,000 messages of other keys with the same hash.
      *
-     * @throws java.io.UncheckedIOException when the disk does not answer
+     * @throws java.io.UncheckedIOException if the disk does not respond
      */
     public KeyMatches find(KeyQuery query) {
         KeySearch search = new KeySearch(reader, query, queues.begun(query.topic()));
@@ -409,7 +410,7 @@ public final class MessageStore implements AutoCloseable {
         return search.finish(opened.keys().last());
     }
 
-    /** Why nothing is stored at present, and what to do; empty when messages are taken. */
+    /** Why messages are rejected at present, and what to do; empty if they are accepted. */
     public Optional<StoreRefused> refusal() {
         return Optional.ofNullable(writer.refusal());
     }
@@ -419,9 +420,9 @@ public final class MessageStore implements AutoCloseable {
         return Optional.ofNullable(writer.fenced());
     }
 
-    /** Messages that were asked for since the start and not given out, because the disk has damaged them; 10,000 at most. */
+    /** The number of corrupt messages that reads have skipped since startup; at most 10,000. */
     public int damagedMessages() {
-        return reader.damaged();
+        return reader.skippedMessages();
     }
 
     /** Offset of the first byte of the log. */
@@ -429,7 +430,7 @@ public final class MessageStore implements AutoCloseable {
         return log.start();
     }
 
-    /** Offset behind the last byte of the log. */
+    /** Offset after the last byte of the log. */
     public long logEnd() {
         return log.end();
     }
@@ -439,12 +440,12 @@ public final class MessageStore implements AutoCloseable {
         return log.confirmed();
     }
 
-    /** Offset up to which the log is on the disk. */
+    /** Offset up to which the log is flushed. */
     public long flushedTo() {
         return flusher.flushedTo();
     }
 
-    /** How long the append that is under way has been; 0 when none is. Milliseconds. */
+    /** The duration of the append in progress, in milliseconds; 0 if there is none. */
     public long appendingMillis() {
         return writer.busyNanos() / 1_000_000;
     }
@@ -468,7 +469,7 @@ public final class MessageStore implements AutoCloseable {
         reader.configure(limits, memoryBytes);
     }
 
-    /** Keeps messages by other settings from now on. */
+    /** Changes the retention settings. */
     public void retain(RetentionSettings settings) {
         retention.change(settings);
     }
@@ -479,36 +480,36 @@ public final class MessageStore implements AutoCloseable {
         retention.expireBy(topics);
     }
 
-    /** Deletes messages that are older than they have to be, whatever the hour; returns before it is done. */
+    /** Starts to delete expired messages, whatever the hour. Returns before the deletion is complete. */
     public void deleteExpired() {
         retention.deleteExpired();
     }
 
-    /** How full the disk is, the fuller one when log and queues have two, in percent; -1 when that is not known. */
+    /** The disk usage in percent, of the fuller disk if log and queues are on different ones; -1 if unknown. */
     public int diskPercent() {
         return retention.diskPercent();
     }
 
-    /** Where and how messages are kept. */
+    /** The current settings. */
     public StoreSettings settings() {
         return settings;
     }
 
-    /** The topics that have queues, whether somebody still knows them or not. */
+    /** The topics that have queues, whether they are still configured or not. */
     public Set<String> topics() {
         return queues.topics();
     }
 
     /**
-     * The entries of a queue, as they are.
+     * Returns the raw entries of a consume queue.
      *
-     * @param from offset of the first wanted; what lies before the first message is left out
-     * @param most entries
+     * @param from the first queue offset; entries before the first message are omitted
+     * @param maxEntries the maximum number of entries
      */
-    public List<QueueEntry> entries(String topic, int queueId, long from, int most) throws IOException {
+    public List<QueueEntry> entries(String topic, int queueId, long from, int maxEntries) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
         queues.trim();
-        return queue == null ? List.of() : reader.entries(queue, from, most);
+        return queue == null ? List.of() : reader.entries(queue, from, maxEntries);
     }
 
     /** Discards the messages that wait for a topic, which may have no queue yet. {@link #deleteQueues} then persists this. */
@@ -517,13 +518,15 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Forgets a topic's queues; its messages stay in the log until they are deleted there, but nobody finds them by key or
-     * queue. A new topic of the name begins at offset 0. When this returns no crash brings the queues back. Waits for the disk.
+     * Deletes a topic's queues. Its messages stay in the log until retention deletes them, but can no longer be found
+     * by key or queue. A new topic of the same name starts at offset 0. Once this method returns, no crash brings the
+     * queues back. Blocks on disk I/O.
      *
-     * @param gone runs as soon as nobody finds the queues, for what else must not be left to a new topic of the name
+     * @param onRemoved runs as soon as the queues are unreachable, to remove other state that a new topic of the same
+     *     name must not inherit
      */
-    public void deleteQueues(String topic, Runnable gone) throws IOException {
-        deletion.delete(topic, gone);
+    public void deleteQueues(String topic, Runnable onRemoved) throws IOException {
+        deletion.delete(topic, onRemoved);
     }
 
     /** Replays the deletion of a topic at an offset of the log. Queues created since then stay. Waits for the disk. */
@@ -531,17 +534,17 @@ public final class MessageStore implements AutoCloseable {
         deletion.deleteBefore(topic, logOffset);
     }
 
-    /** Brings everything to the disk and notes it, so that a start after a crash begins here; false when that failed. */
+    /** Flushes everything and writes a checkpoint, at which crash recovery will start. Returns false on failure. */
     boolean checkpoint() {
-        return checkpoints.makeWhole(WHOLE_CHECKPOINT);
+        return checkpoints.makeComplete(FULL_CHECKPOINT_TIMEOUT);
     }
 
-    /** As {@link #checkpoint()}, with as much of the queues as there is time for. */
+    /** As {@link #checkpoint()}, but covers only as much of the queues as time allows. */
     boolean checkpoint(BooleanSupplier hasTime) {
         return checkpoints.tryToMake(hasTime, hasTime);
     }
 
-    /** Stores nothing more, brings everything to the disk and lets go of the folder. Safe to call again. */
+    /** Rejects further messages, flushes everything and releases the directory. Safe to call again. */
     @Override
     public void close() {
         if (!closing.compareAndSet(false, true)) {
@@ -556,30 +559,30 @@ public final class MessageStore implements AutoCloseable {
             flushing.close();
             indexing.close();
             opened.keys().close();
-            if (checkpoints.makeWhole(WHOLE_CHECKPOINT)) {
-                folder.markClean();
+            if (checkpoints.makeComplete(FULL_CHECKPOINT_TIMEOUT)) {
+                directory.markClean();
                 clean = true;
             }
         } catch (IOException failure) {
             LOG.error("store not closed cleanly; recovery runs at the next startup", failure);
-            // Whatever failed, messages get to the disk if it takes them.
+            // Whatever failed, try to flush the messages.
             checkpoints.make();
         } catch (InterruptedException stop) {
-            // The folder stays locked: somebody may still write.
+            // The directory stays locked, because a thread may still be writing.
             Thread.currentThread().interrupt();
             return;
         }
-        letGo();
+        closeFiles();
         LOG.info("store closed folder=[{}] end=[{}]", settings.root(), log.end());
     }
 
-    /** Whether the store was closed with everything on the disk. */
+    /** Whether the store was closed with everything flushed. */
     public boolean isClean() {
         return clean;
     }
 
-    private void letGo() {
-        try (folder;
+    private void closeFiles() {
+        try (directory;
                 log) {
             queues.close();
         } catch (IOException failure) {

@@ -32,16 +32,16 @@ final class QueueReader {
     private volatile long memoryBytes;
     private volatile @Nullable TierReads tier;
     private volatile TopicExpiry expiry = TopicExpiry.NONE;
-    private final DamagedMessages damaged = new DamagedMessages();
+    private final SkippedMessages skipped = new SkippedMessages();
     private final CorruptRecords corrupt;
 
-    /** Where the log ended at the start: what was written since is in memory until it is pushed out. */
+    /** The end of the log at startup. Data written since then is in the page cache until it is evicted. */
     private final long endAtStart;
 
     /**
-     * Reads nothing yet.
+     * Creates a reader.
      *
-     * @param memoryBytes what lies no further than this from the log's end is likely in memory
+     * @param memoryBytes data within this distance of the log's end is probably in the page cache
      */
     QueueReader(CommitLog log, Queues queues, ReadLimits limits, long memoryBytes) {
         corrupt = new CorruptRecords(log);
@@ -61,12 +61,12 @@ final class QueueReader {
         return corrupt;
     }
 
-    /** Messages that were asked for and are damaged. */
-    int damaged() {
-        return damaged.count();
+    /** The number of corrupt messages that reads have skipped. */
+    int skippedMessages() {
+        return skipped.count();
     }
 
-    /** Offset of the first message that is still there. */
+    /** The offset of the first message that is still available. */
     long min(ConsumeQueue queue) throws IOException {
         return minOfBothTiers(queue, queue.min(log.start()));
     }
@@ -133,7 +133,7 @@ final class QueueReader {
         return one.count() == 1 && !one.isHole(0) && isInMemory(one.physical(0));
     }
 
-    /** Whether the disk may have to be asked, or has deleted it: a machine that was started anew has nothing in memory. */
+    /** Whether a record may need a disk read or may have been deleted. After a reboot the page cache is empty. */
     boolean mayBeOnDisk(long physical) {
         return physical < endAtStart || !isInMemory(physical) || physical < log.start();
     }
@@ -141,14 +141,15 @@ final class QueueReader {
     /**
      * Reads messages of a queue.
      *
-     * @param patient whether the caller may wait for the disk
-     * @return null when the caller may not, and would have to
+     * @param mayBlock whether the caller may block on disk I/O
+     * @return null if the read would block and the caller may not
      */
     @Nullable
-    Found read(String topic, int queueId, long offset, int most, int mostBytes, TagFilter filter, boolean patient)
+    Found read(
+            String topic, int queueId, long offset, int maxMessages, int maxBytes, TagFilter filter, boolean mayBlock)
             throws IOException {
         ConsumeQueue queue = queues.inUse(topic, queueId);
-        if (queue == null && !patient && queues.isUnopened(topic, queueId)) {
+        if (queue == null && !mayBlock && queues.isUnopened(topic, queueId)) {
             return null;
         }
         queue = queue == null ? queues.find(topic, queueId) : queue;
@@ -156,8 +157,8 @@ final class QueueReader {
             return new Found(Found.Status.NO_MATCHED_LOGIC_QUEUE, 0, 0, 0);
         }
         long logStart = log.start();
-        // Messages that were deleted a moment ago are not in memory: who asks for them is told by the disk's reader.
-        long localMin = patient ? queue.min(log.start()) : queue.lastMin();
+        // Messages that were just deleted are not in memory, so the blocking read that follows reports them.
+        long localMin = mayBlock ? queue.min(log.start()) : queue.lastMin();
         if (localMin < 0) {
             return null;
         }
@@ -175,26 +176,27 @@ final class QueueReader {
                     ? new Found(Found.Status.OFFSET_OVERFLOW_ONE, offset, min, max)
                     : new Found(Found.Status.OFFSET_OVERFLOW_BADLY, max, min, max);
         }
-        if (!patient && offset < Math.max(localMin, queue.endAtStart())) {
-            // Its entry may be on the disk alone, as its message is.
+        if (!mayBlock && offset < Math.max(localMin, queue.endAtStart())) {
+            // The entry, like its message, may be only on disk.
             return null;
         }
         Found found = new Found(Found.Status.FOUND, offset, min, max);
         if (second != null && offset < localMin) {
-            int messages =
-                    most == MessageStore.NO_COUNT_LIMIT ? Integer.MAX_VALUE : Math.min(most, limits.memoryMessages());
+            int messages = maxMessages == MessageStore.NO_COUNT_LIMIT
+                    ? Integer.MAX_VALUE
+                    : Math.min(maxMessages, limits.memoryMessages());
             return second.read(
                     queue.name(),
                     found,
                     localMin,
                     logStart,
                     messages,
-                    Math.min(mostBytes, limits.memoryBytes()),
+                    Math.min(maxBytes, limits.memoryBytes()),
                     filter);
         }
         Found collected;
         try {
-            collected = collect(queue, found, most, mostBytes, filter, patient);
+            collected = collect(queue, found, maxMessages, maxBytes, filter, mayBlock);
         } catch (IOException | RuntimeException | Error failure) {
             found.release();
             throw failure;
@@ -202,23 +204,23 @@ final class QueueReader {
         if (collected != null && (log.start() != logStart || localMin < queue.lastMin()) && tier() != null) {
             // The messages of a segment that was deleted meanwhile were skipped, although the second tier has them.
             collected.release();
-            return read(topic, queueId, offset, most, mostBytes, filter, patient);
+            return read(topic, queueId, offset, maxMessages, maxBytes, filter, mayBlock);
         }
         return collected;
     }
 
     private @Nullable Found collect(
-            ConsumeQueue queue, Found found, int most, int mostBytes, TagFilter filter, boolean patient)
+            ConsumeQueue queue, Found found, int maxMessages, int maxBytes, TagFilter filter, boolean mayBlock)
             throws IOException {
         long from = found.next();
         int scanned = limits.scannedEntries();
-        boolean counted = most != MessageStore.NO_COUNT_LIMIT;
-        long to =
-                Math.min(found.max(), from + (counted && filter == TagFilter.ALL ? Math.min(most, scanned) : scanned));
+        boolean counted = maxMessages != MessageStore.NO_COUNT_LIMIT;
+        long to = Math.min(
+                found.max(), from + (counted && filter == TagFilter.ALL ? Math.min(maxMessages, scanned) : scanned));
         Entries entries = new Entries((int) (to - from));
         queue.read(from, to, entries);
-        int allowed = Math.min(most, limits.memoryMessages());
-        int bytes = Math.min(mostBytes, limits.memoryBytes());
+        int allowed = Math.min(maxMessages, limits.memoryMessages());
+        int bytes = Math.min(maxBytes, limits.memoryBytes());
         RecordFilter byRecord = filter instanceof RecordFilter records ? records : null;
         RangeLoader loader = new RangeLoader(entries, filter);
         boolean first = true;
@@ -227,7 +229,7 @@ final class QueueReader {
             if (entries.isHole(i) || !filter.matches(entries.tagsCode(i))) {
                 continue;
             }
-            if (first && !patient && mayBeOnDisk(entries.physical(i))) {
+            if (first && !mayBlock && mayBeOnDisk(entries.physical(i))) {
                 return null;
             }
             if (first && !isInMemory(entries.physical(i))) {
@@ -242,10 +244,9 @@ final class QueueReader {
                 first = false;
             }
         }
-        // Files that were deleted this moment, by age or with their topic, are no loss: the next read says what became
-        // of them.
+        // Files that were just deleted, by retention or with their topic, are not lost. The next read reports that.
         if (i == 0 && from >= queue.first() && !queue.isDeleted()) {
-            throw lost(queue, from);
+            throw lostEntry(queue, from);
         }
         long next = from + i;
         return found.messages() > 0
@@ -253,16 +254,16 @@ final class QueueReader {
                 : found.as(Found.Status.NO_MATCHED_MESSAGE, next);
     }
 
-    /** Nobody is led past a message that the log still has. */
-    private static IOException lost(ConsumeQueue queue, long offset) {
-        if (!queue.isDamaged()) {
+    /** Fails a read at a corrupt entry, so that no consumer skips a message that the log still has. */
+    private static IOException lostEntry(ConsumeQueue queue, long offset) {
+        if (!queue.isCorrupt()) {
             LOG.error(
                     "consume queue entries are corrupt and block its consumers; restart the broker to"
                             + " rebuild the queue from the whole commit log queue=[{}] offset=[{}]",
                     queue.name(),
                     offset);
         }
-        queue.damage();
+        queue.markCorrupt();
         return new IOException("the disk has lost the entry at offset " + offset + " of queue " + queue.name()
                 + "; restart the broker to rebuild the queue from the whole commit log");
     }
@@ -284,7 +285,7 @@ final class QueueReader {
                 record = intactRecord(segment, entries, i, new RangeLoader(entries, tagsCode -> false));
             }
             if (record == null) {
-                damaged.met(queue, entries.offset(i), physical);
+                skipped.recordSkipped(queue, entries.offset(i), physical);
             } else if (filter == null || filter.accepts(record)) {
                 found.add(segment, physical, record.size());
                 added = true;
@@ -331,7 +332,7 @@ final class QueueReader {
         return one.count() == 0 || one.isHole(0) ? -1 : storeMillis(one, 0);
     }
 
-    /** What the entry at an offset says of its message's tags; empty where there is no message. */
+    /** Returns the tags code of the entry at an offset; empty if there is no message. */
     OptionalLong tagsCode(ConsumeQueue queue, long offset) throws IOException {
         if (offset < queue.first() || offset >= queue.readable()) {
             return OptionalLong.empty();
@@ -341,10 +342,10 @@ final class QueueReader {
         return one.count() == 0 || one.isHole(0) ? OptionalLong.empty() : OptionalLong.of(one.tagsCode(0));
     }
 
-    /** Entries as the queue has them, those that stand for no message left out. */
-    List<QueueEntry> entries(ConsumeQueue queue, long from, int most) throws IOException {
+    /** Returns the raw entries of a queue, without the holes. */
+    List<QueueEntry> entries(ConsumeQueue queue, long from, int maxEntries) throws IOException {
         long start = Math.max(from, unexpired(queue, queue.min(log.start())));
-        long end = Math.min(queue.readable(), start + Math.min(most, limits.scannedEntries()));
+        long end = Math.min(queue.readable(), start + Math.min(maxEntries, limits.scannedEntries()));
         List<QueueEntry> found = new ArrayList<>();
         if (start >= end) {
             return found;
@@ -360,14 +361,14 @@ final class QueueReader {
     }
 
     /**
-     * Looks at a record, whose body is not checked; gives {@code otherwise} when there is none at this offset, or the disk cannot
-     * read it.
+     * Applies a function to a record, whose body is not verified. Returns {@code otherwise} if no record starts at the
+     * offset or it is unreadable.
      *
-     * @throws UncheckedIOException when the disk may be gone
+     * @throws UncheckedIOException if the whole disk may have failed
      */
-    <T> T withRecord(long physical, Function<MessageRecord, T> look, T otherwise) {
+    <T> T withRecord(long physical, Function<MessageRecord, T> function, T otherwise) {
         try {
-            return look(physical, look, otherwise);
+            return applyToRecord(physical, function, otherwise);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -419,7 +420,7 @@ final class QueueReader {
         return one.count() > 0 && !one.isHole(0) && one.physical(0) == record.physicalOffset();
     }
 
-    private <T> T look(long physical, Function<MessageRecord, T> look, T otherwise) throws IOException {
+    private <T> T applyToRecord(long physical, Function<MessageRecord, T> function, T otherwise) throws IOException {
         Segment segment = log.segmentOf(physical);
         if (physical < 0 || physical >= log.confirmed() || segment == null || !segment.retain()) {
             return otherwise;
@@ -427,7 +428,7 @@ final class QueueReader {
         try {
             boolean isReadable = !mayBeOnDisk(physical) || CommitLog.load(segment, physical);
             MessageRecord record = isReadable ? CommitLog.recordAt(segment, physical) : null;
-            return record == null ? otherwise : look.apply(record);
+            return record == null ? otherwise : function.apply(record);
         } finally {
             segment.release();
         }
@@ -449,13 +450,16 @@ final class QueueReader {
         return tiered < 0 ? found : Math.min(found, tiered);
     }
 
-    /** Last offset whose message was stored at or before a time; the queue's first offset when all are younger. */
+    /** Last offset whose message was stored at or before a time; the queue's first offset when all are newer. */
     long lastUntil(ConsumeQueue queue, long millis) throws IOException {
         long after = millis == Long.MAX_VALUE ? queue.readable() : firstSince(queue, millis + 1);
         return Math.max(min(queue), after - 1);
     }
 
-    /** As {@link Expiry#firstUnexpired}. The tier is searched first, so that no local store time expires its messages. */
+    /**
+     * As {@link io.pharos.store.internal.queue.Expiry#firstUnexpired}. The tier is searched first, so that no local
+     * store time expires its messages.
+     */
     long firstUnexpired(ConsumeQueue queue, Cutoff cutoff) throws IOException {
         long logStart = log.start();
         long localMin = queue.min(logStart);
@@ -479,6 +483,6 @@ final class QueueReader {
     }
 
     private long storeMillis(Entries entries, int i) throws IOException {
-        return look(entries.physical(i), MessageRecord::storeMillis, -1L);
+        return applyToRecord(entries.physical(i), MessageRecord::storeMillis, -1L);
     }
 }

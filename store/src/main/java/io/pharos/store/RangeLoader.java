@@ -6,8 +6,8 @@ import io.pharos.store.internal.queue.Entries;
 import java.io.IOException;
 
 /**
- * Brings the records of one read into the page cache. Neighboring records are read by one system call: the kernel takes many
- * small reads in a row for a scan of the whole file, and reads ahead into other topics. Not thread-safe.
+ * Loads the records of one read into the page cache. Neighboring records are read by one system call: the kernel treats
+ * many small reads in a row as a scan of the whole file, and reads ahead into other topics. Not thread-safe.
  */
 final class RangeLoader {
     /** A smaller gap shares pages with its neighbors anyway. */

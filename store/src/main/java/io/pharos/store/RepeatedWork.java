@@ -4,25 +4,25 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Work that is tried again and again. Of failures in a row the first alone is logged. Confined to one thread. */
+/** A periodic task that logs only the first of consecutive failures. Confined to one thread. */
 final class RepeatedWork implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedWork.class);
 
-    private final String complaint;
+    private final String failureMessage;
     private final Work work;
     private boolean failed;
 
     /**
-     * Has not failed yet.
+     * Creates the task.
      *
-     * @param complaint says what a failure means
+     * @param failureMessage the log message for a failure
      */
-    RepeatedWork(String complaint, Work work) {
-        this.complaint = complaint;
+    RepeatedWork(String failureMessage, Work work) {
+        this.failureMessage = failureMessage;
         this.work = work;
     }
 
-    /** What is done each time. */
+    /** The work of one run. */
     interface Work {
         void run() throws IOException;
     }
@@ -34,7 +34,7 @@ final class RepeatedWork implements Runnable {
             failed = false;
         } catch (IOException failure) {
             if (!failed) {
-                LOG.error(complaint, failure);
+                LOG.error(failureMessage, failure);
             }
             failed = true;
         }

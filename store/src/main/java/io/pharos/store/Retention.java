@@ -31,22 +31,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes old messages, and watches how full the disk is. Confined to the thread that writes the queues, but for {@link
+ * Deletes old messages and monitors disk usage. Confined to the thread that writes the queues, except for {@link
  * #change}, {@link #deleteExpired} and {@link #diskPercent}.
  *
- * <p>A segment that goes is nobody's to find at once; its file leaves the log's folder, so that a crash does not leave half
- * of it there, and gives its space back in steps once the last reader has let go of it: a disk that has to free a gigabyte
- * at once keeps everybody waiting.
+ * <p>A deleted segment becomes unreachable at once. Its file is moved out of the log directory, so that a crash leaves
+ * no partial segment there. After the last reader has released it, its space is freed in steps, because freeing a
+ * gigabyte at once stalls all other disk I/O.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
     private static final int QUEUES_PER_STEP = 500;
 
-    /** Segments that readers may hold back before no further one is deleted. */
-    private static final int MOST_LEAVING = 8;
+    /** Deletion pauses while readers still hold this many removed segments. */
+    private static final int MAX_RETIRED = 8;
 
-    /** Files that the disk may refuse to free until messages do not go before their time any more: it would not help. */
-    private static final int MOST_REFUSED = 3;
+    /** Forced deletion stops once this many files could not be freed, because it would not help. */
+    private static final int MAX_FAILED_DELETIONS = 3;
 
     private static final String DELETED = "deleted-";
 
@@ -62,19 +62,19 @@ final class Retention {
     private final Clock clock;
     private final List<LongSupplier> pins = new CopyOnWriteArrayList<>();
 
-    /** Segments that are nobody's to find, and that somebody may still read. */
-    private final List<Segment> leaving = new ArrayList<>();
+    /** Segments that were removed from the log but may still have readers. */
+    private final List<Segment> retired = new ArrayList<>();
 
-    /** A segment that is nobody's to find, and whose file may still be in the log's folder. */
+    /** A segment that was removed from the log, but whose file may still be in the log directory. */
     private @Nullable Segment removed;
 
-    /** Files whose space is not given back yet. */
-    private final FileDeleter remains = new FileDeleter();
+    /** Holds the files whose space has not been freed yet. */
+    private final FileDeleter deleter = new FileDeleter();
 
-    /** Queues that may have files of messages that are gone. */
-    private Iterator<QueueKey> followers = Collections.emptyIterator();
+    /** Queues that may still have files for deleted messages. */
+    private Iterator<QueueKey> queuesToTrim = Collections.emptyIterator();
 
-    /** Of the first segment, once there is one behind it: a disk may take seconds to say that it cannot read. */
+    /** The age of the first segment once it has a successor. Cached because a failing read can take seconds. */
     private @Nullable Age age;
 
     private final DisplacedSegments displaced;
@@ -89,10 +89,10 @@ final class Retention {
 
     private boolean full;
 
-    /** Whether it was said that messages stay because no checkpoint is behind them. */
-    private boolean held;
+    /** Whether the warning that no checkpoint covers expired messages was logged. */
+    private boolean warnedUncovered;
 
-    /** Whether it was said that the first segment does not go. */
+    /** Whether the failure to delete the first segment was logged. */
     private boolean failing;
 
     private volatile RetentionSettings settings;
@@ -129,10 +129,10 @@ final class Retention {
     }
 
     /** When the last message of a segment was stored, or a little later. */
-    private record Age(Segment segment, long youngestMillis) {}
+    private record Age(Segment segment, long newestMillis) {}
 
-    /** Frees what a process that ended meanwhile had begun to delete. */
-    static void deleteRest(Path root) throws IOException {
+    /** Deletes the files that the previous run had started to delete. */
+    static void deleteLeftovers(Path root) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             for (Path file : files.toList()) {
                 if (String.valueOf(file.getFileName()).matches(DELETED + "[0-9]{20}")) {
@@ -149,12 +149,12 @@ final class Retention {
         }
     }
 
-    /** Goes by other settings from the next look on. */
+    /** Changes the settings, with effect from the next check. */
     void change(RetentionSettings next) {
         settings = next;
     }
 
-    /** Deletes what is older than it has to be, whatever the hour. */
+    /** Requests the deletion of expired messages, whatever the hour. */
     void deleteExpired() {
         time.endStartupHold();
         newRequest.set(true);
@@ -181,14 +181,14 @@ final class Retention {
             return false;
         }
         long keepMillis = localMillis.getAsLong();
-        return keepMillis == 0 || youngestMillis(segments) <= clock.wallMillis() - keepMillis;
+        return keepMillis == 0 || newestMillis(segments) <= clock.wallMillis() - keepMillis;
     }
 
     private boolean isTiered() {
         return uploadedTo.getAsLong() != Long.MAX_VALUE;
     }
 
-    /** How full the fuller of the disks is, in percent; -1 when that is not known. */
+    /** The usage of the fuller disk in percent; -1 if unknown. */
     int diskPercent() {
         return percent;
     }
@@ -236,8 +236,8 @@ final class Retention {
         }
     }
 
-    /** Looks how full the disks are, and refuses what would not fit. */
-    void look() {
+    /** Checks the disk usage, and rejects sends while the disk is too full. */
+    void checkDiskUsage() {
         try {
             readFirstMillis();
             DiskSpace.Use ofLog = disk.of(store.commitLog());
@@ -253,8 +253,8 @@ final class Retention {
             use = null;
             percent = -1;
         }
-        boolean was = full;
-        full = percent > (was ? settings.forcePercent() : settings.fullPercent());
+        boolean wasFull = full;
+        full = percent > (wasFull ? settings.forcePercent() : settings.fullPercent());
         if (full) {
             writer.refuse(new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
@@ -264,7 +264,7 @@ final class Retention {
         } else {
             writer.refuse(null);
         }
-        if (full != was) {
+        if (full != wasFull) {
             LOG.warn(
                     full
                             ? "disk full, sends are rejected path=[{}] percent=[{}]"
@@ -281,9 +281,10 @@ final class Retention {
     }
 
     /**
-     * Does a small part of what there is to delete.
+     * Performs a small part of the pending deletions.
      *
-     * @param checkpoints vouch for the queues of what goes: a start after a crash could not build them again
+     * @param checkpoints must cover the queue entries of a deleted segment, because crash recovery could not rebuild
+     *     them
      */
     void step(Checkpoints checkpoints) {
         // First, so that a cutoff from before a request cannot end that request.
@@ -291,11 +292,11 @@ final class Retention {
         try {
             Cutoff cutoff = time.cutoff(keepMillis());
             deleteDisplaced(cutoff);
-            takeFirst(checkpoints, cutoff);
+            deleteFirst(checkpoints, cutoff);
             readFirstMillis();
             failing = false;
         } catch (IOException failure) {
-            // No other goes before it: the log's folder would have a gap.
+            // No later segment is deleted first, because the log directory would have a gap.
             if (!failing) {
                 LOG.error("deleting expired messages failed, retrying", failure);
             }
@@ -303,8 +304,8 @@ final class Retention {
         }
         reclaim();
         try {
-            for (int i = 0; i < QUEUES_PER_STEP && followers.hasNext(); i++) {
-                queues.dropBefore(followers.next(), log.start());
+            for (int i = 0; i < QUEUES_PER_STEP && queuesToTrim.hasNext(); i++) {
+                queues.dropBefore(queuesToTrim.next(), log.start());
             }
         } catch (IOException failure) {
             LOG.error(
@@ -313,127 +314,128 @@ final class Retention {
     }
 
     private void deleteDisplaced(Cutoff cutoff) {
-        if (remains.isEmpty()) {
+        if (deleter.isEmpty()) {
             boolean needsSpace = settings.force() && percent > settings.forcePercent();
-            displaced.deleteFirst(needsSpace ? Long.MAX_VALUE : cutoff.millis(), remains);
+            displaced.deleteFirst(needsSpace ? Long.MAX_VALUE : cutoff.millis(), deleter);
         }
     }
 
-    private void takeFirst(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
-        boolean hasTime = leaving.size() < MOST_LEAVING && remains.isEmpty();
-        Segment first = removed == null && hasTime ? takeNext(checkpoints, cutoff) : removed;
+    private void deleteFirst(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
+        boolean hasTime = retired.size() < MAX_RETIRED && deleter.isEmpty();
+        Segment first = removed == null && hasTime ? removeFirstIfDue(checkpoints, cutoff) : removed;
         removed = first;
         if (first != null) {
-            takeAway(first);
+            moveOut(first);
             removed = null;
-            leaving.add(first);
-            followers = queues.names().iterator();
-            takeKeys();
+            retired.add(first);
+            queuesToTrim = queues.names().iterator();
+            deleteIndexFiles();
         }
     }
 
-    private void takeKeys() {
+    private void deleteIndexFiles() {
         try {
-            keys.takeBefore(log.start(), this::deleted, remains);
+            keys.removeBefore(log.start(), this::deleted, deleter);
         } catch (IOException failure) {
             LOG.error("deleting an expired key index file failed, retrying with the next segment deletion", failure);
         }
     }
 
-    /** Takes the first segment out of the log when its time has come. */
-    private @Nullable Segment takeNext(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
+    /** Removes the first segment from the log if it is due for deletion. */
+    private @Nullable Segment removeFirstIfDue(Checkpoints checkpoints, Cutoff cutoff) throws IOException {
         Segment[] segments = log.segments();
         if (segments.length < 2) {
             requested = false;
             return null;
         }
-        boolean expired = cutoff.covers(segments[0].end(), youngestMillis(segments));
+        boolean expired = cutoff.covers(segments[0].end(), newestMillis(segments));
         boolean due = requested
                 || percent > settings.cleanPercent()
                 || settings.deleteHours().contains(hour());
-        String why = expired && due && (isTiered() || !waiting.areIn(segments[0]))
+        String reason = expired && due && (isTiered() || !waiting.areIn(segments[0]))
                 ? "retention time expired"
                 : isForced(segments) ? "the disk is " + percent + " % full" : "";
-        if (why.isEmpty() && exceedsLocalBytes(segments)) {
-            why = "the second tier has it, and the log exceeds tieredLocalBytes";
+        if (reason.isEmpty() && exceedsLocalBytes(segments)) {
+            reason = "the second tier has it, and the log exceeds tieredLocalBytes";
         }
-        if (why.isEmpty()) {
+        if (reason.isEmpty()) {
             requested &= expired;
             return null;
         }
         long keepFrom = pins.stream().mapToLong(LongSupplier::getAsLong).reduce(log.confirmed(), Math::min);
-        Segment first = segments[0].end() <= keepFrom && mayGo(segments[0], checkpoints)
+        Segment first = segments[0].end() <= keepFrom && mayDelete(segments[0], checkpoints)
                 ? log.removeFirst(log.confirmed())
                 : null;
         if (first == null) {
             return null;
         }
-        LOG.info("segment deleted file=[{}] why=[{}]", first.file(), why);
+        LOG.info("segment deleted file=[{}] why=[{}]", first.file(), reason);
         return first;
     }
 
-    /** Whether the queues need a segment no more; but a queue that the disk does not take must not fill it up. */
-    private boolean mayGo(Segment segment, Checkpoints checkpoints) {
-        boolean isVouchedFor = checkpoints.isBehind(segment.end());
-        if (!isVouchedFor && !full && !held) {
+    /** Whether the queues no longer need a segment. A queue that cannot be written must not fill the disk, though. */
+    private boolean mayDelete(Segment segment, Checkpoints checkpoints) {
+        boolean isCovered = checkpoints.tryAdvancePast(segment.end());
+        if (!isCovered && !full && !warnedUncovered) {
             LOG.warn(
                     "expired messages are kept until a checkpoint covers them or the disk is full; if"
                             + " consume queue errors are logged, restart the broker to rebuild the queue"
                             + " file=[{}]",
                     segment.file());
         }
-        held = !isVouchedFor;
-        return isVouchedFor || full;
+        warnedUncovered = !isCovered;
+        return isCovered || full;
     }
 
     /**
-     * Takes a file out of the log's folder for good: no crash may leave it there when it gives its space back. Safe to call
+     * Durably moves a file out of the log directory, so that no crash leaves it there while it shrinks. Safe to call
      * again after a failure.
      */
-    private void takeAway(Segment segment) throws IOException {
+    private void moveOut(Segment segment) throws IOException {
         try {
             segment.rename(deleted(segment.start()));
         } catch (IOException onOtherDisk) {
-            // It is open and needs no name to be read, and to shrink.
+            // The file is open, so it can be read and truncated without a name.
             LOG.debug("segment not moved before it is deleted file=[{}]", segment.file(), onOtherDisk);
             Files.deleteIfExists(segment.file());
         }
         FileOps.system().syncFolder(store.commitLog());
     }
 
-    /** Where a file is until all its space is given back. */
+    /** The path of a file until all its space is freed. */
     private Path deleted(long number) {
         return store.root().resolve(DELETED + Segment.name(number));
     }
 
-    /** Whether messages go before their time: only when what fills the disk is theirs. */
+    /** Whether to delete messages before they expire. That happens only if the log is what fills the disk. */
     private boolean isForced(Segment[] segments) {
         DiskSpace.Use now = use;
         return (settings.force() || isTiered())
                 && now != null
-                && leaving.isEmpty()
+                && retired.isEmpty()
                 && displaced.isEmpty()
-                && remains.refused() < MOST_REFUSED
+                && deleter.refused() < MAX_FAILED_DELETIONS
                 && now.percent() > settings.forcePercent()
                 && now.percentWithout((long) segments.length * log.segmentBytes()) <= settings.forcePercent();
     }
 
-    /** When the last message of the first segment was stored, or a little later; by a clock that may have gone back since. */
-    private long youngestMillis(Segment[] segments) throws IOException {
+    /** The store time of the first segment's last message, or slightly later. The clock may have gone back since. */
+    private long newestMillis(Segment[] segments) throws IOException {
         if (segments[1].start() >= log.end()) {
-            // Reading what was never written makes the system fill memory with zeros, MiB ahead of the writer.
+            // Reading unwritten space would make the kernel fill the page cache with zeros, megabytes ahead of the
+            // writer.
             return Files.getLastModifiedTime(segments[0].file()).toMillis();
         }
         Age known = age;
         if (known == null || known.segment != segments[0]) {
             long next = storeMillis(segments[1]);
-            long youngest = next < 0
+            long newest = next < 0
                     ? Files.getLastModifiedTime(segments[0].file()).toMillis()
                     : Math.max(storeMillis(segments[0]), next);
-            known = new Age(segments[0], youngest);
+            known = new Age(segments[0], newest);
             age = known;
         }
-        return known.youngestMillis;
+        return known.newestMillis;
     }
 
     /** Store time of a segment's first message; -1 when there is none, or the disk cannot read it. */
@@ -450,14 +452,14 @@ final class Retention {
     }
 
     private void reclaim() {
-        for (Segment segment : List.copyOf(leaving)) {
+        for (Segment segment : List.copyOf(retired)) {
             if (segment.isFree()) {
-                leaving.remove(segment);
-                remains.add(segment.file(), segment::shrink);
+                retired.remove(segment);
+                deleter.add(segment.file(), segment::shrink);
             }
         }
-        if (remains.reclaim()) {
-            look();
+        if (deleter.reclaim()) {
+            checkDiskUsage();
         }
     }
 }

@@ -82,7 +82,7 @@ final class RetentionClock {
         }
     }
 
-    /** An operator has asked for a deletion, so the time since the last record has really passed. */
+    /** An operator has requested a deletion, so the time since the last record has really passed. */
     synchronized void endStartupHold() {
         if (isStarting) {
             follow(clock.wallMillis());

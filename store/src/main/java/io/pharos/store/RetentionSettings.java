@@ -5,25 +5,27 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * When messages are deleted, and what a disk that fills leads to. Always whole segments of the log, the oldest first, never
- * the last. Immutable. Source of the defaults: the original's {@code MessageStoreConfig} and {@code DefaultMessageStore}.
+ * Decides when messages are deleted, and what happens as the disk fills. Deletion always removes whole log segments,
+ * oldest first, and never the last one. Immutable. Source of the defaults: Apache RocketMQ's {@code MessageStoreConfig}
+ * and {@code DefaultMessageStore}.
  *
- * @param keep how long a message is kept; 72 hours by default
- * @param deleteHours hours of the day, 0 to 23 by the machine's clock, in which what is older is deleted; 4 by default
- * @param cleanPercent disk use above which it is deleted at any hour; 75 by default
- * @param forcePercent disk use above which messages are deleted before their time, where that helps; 85 by default
- * @param fullPercent disk use above which nothing more is stored, until it is no more than {@code forcePercent}; 90 by default
- * @param force whether messages may be deleted before their time; by default they may
+ * @param keep the retention time; 72 hours by default
+ * @param deleteHours the hours of the day, 0 to 23 in local time, in which expired messages are deleted; 4 by default
+ * @param cleanPercent the disk usage above which expired messages are deleted at any hour; 75 by default
+ * @param forcePercent the disk usage above which unexpired messages are deleted, if that helps; 85 by default
+ * @param fullPercent the disk usage above which messages are rejected, until it has fallen to {@code forcePercent}; 90
+ *     by default
+ * @param force whether unexpired messages may be deleted; true by default
  */
 public record RetentionSettings(
         Duration keep, Set<Integer> deleteHours, int cleanPercent, int forcePercent, int fullPercent, boolean force) {
-    /** The original's. */
+    /** Apache RocketMQ's defaults. */
     public static final RetentionSettings DEFAULT =
             new RetentionSettings(Duration.ofDays(3), Set.of(4), 75, 85, 90, true);
 
     private static final int HOURS = 24;
 
-    /** Checks the ranges; a value outside is named in an {@link IllegalArgumentException}. */
+    /** Throws an {@link IllegalArgumentException} that names any value out of range. */
     public RetentionSettings {
         deleteHours = Set.copyOf(deleteHours);
         if (keep.isNegative() || keep.isZero()) {
@@ -42,9 +44,9 @@ public record RetentionSettings(
     }
 
     /**
-     * Reads hours as the original's {@code deleteWhen} has them, e.g. {@code 04} or {@code 04;16}.
+     * Parses hours in the format of Apache RocketMQ's {@code deleteWhen}, such as {@code 04} or {@code 04;16}.
      *
-     * @throws IllegalArgumentException naming what is no hour
+     * @throws IllegalArgumentException if a part is not an hour; the message names it
      */
     public static Set<Integer> hours(String text) {
         Set<Integer> hours = new TreeSet<>();

@@ -1,33 +1,33 @@
 package io.pharos.store;
 
-/** A message was not stored: why, and what to do. Carries no stack trace, because the message says it all. */
+/** Thrown when a message is not stored. The message gives the cause and the remedy, so there is no stack trace. */
 public final class StoreRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
 
     /**
-     * Creates the refusal.
+     * Creates the exception.
      *
-     * @param why names what stands in the way and the remedy
+     * @param message the cause and the remedy
      */
-    public StoreRefused(Reason reason, String why) {
-        super(why, null, false, false);
+    public StoreRefused(Reason reason, String message) {
+        super(message, null, false, false);
         this.reason = reason;
     }
 
-    /** What kind of refusal it is. */
+    /** The kind of rejection. */
     public Reason reason() {
         return reason;
     }
 
-    /** Kinds of refusals. */
+    /** The kinds of rejection. */
     public enum Reason {
         /** The message itself cannot be stored. */
         ILLEGAL,
-        /** The disk is behind; another broker may be faster. */
+        /** The disk is too slow; another broker may be faster. */
         BUSY,
-        /** The disk is full, or does not take what is written. */
+        /** The disk is full, or writes to it fail. */
         UNAVAILABLE,
         /** The store is stopping or stopped. */
         CLOSED

@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How a store keeps its messages. Immutable.
+ * The settings of a store. Immutable.
  *
- * @param root folder of everything else; its {@code lock} keeps a second process out
- * @param commitLog folder of the log's segments; locked as well
- * @param segmentBytes size of each; 64 KiB to 1 GiB; must be that of the segments that are there
- * @param queueFileEntries entries in each file of a consume queue; must be that of the files that are there
- * @param syncFlush whether {@link MessageStore#append} completes when a message is on the disk
- * @param flushInterval between looks for what has to be brought to the disk, when nobody waits for it
- * @param flushLeastBytes less than this is left for a later look
- * @param flushThorough after which even the least is brought to the disk
- * @param syncTimeout after which a message that is not on the disk yet is answered as such
- * @param busyAfter how long the disk may keep a message waiting before further ones are refused
- * @param storeHost the address of this broker, as records say it
- * @param delays how long delayed messages wait, which their queues hold
- * @param keyIndex how messages are found by their keys
+ * @param root the directory of everything but the log; its {@code lock} file keeps a second process out
+ * @param commitLog the directory of the log's segments, which is also locked
+ * @param segmentBytes the segment size, from 64 KiB to 1 GiB; must match existing segments
+ * @param queueFileEntries the entries per consume queue file; must match existing files
+ * @param syncFlush whether {@link MessageStore#append} completes only after the flush
+ * @param flushInterval the interval between checks for unflushed data in asynchronous flush mode
+ * @param flushLeastBytes less unflushed data than this is left for a later check
+ * @param flushThorough the time after which any amount of data is flushed
+ * @param syncTimeout the time after which an unflushed message is reported as a flush timeout
+ * @param busyAfter how long a message may wait for the disk before further messages are rejected
+ * @param storeHost this broker's address, as written in records
+ * @param delays the delay levels, from which the due times in consume queues are computed
+ * @param keyIndex the settings of the key index
  */
 public record StoreSettings(
         Path root,
@@ -38,16 +38,16 @@ public record StoreSettings(
         Host storeHost,
         DelayLevels delays,
         KeyIndexSettings keyIndex) {
-    /** Bytes of a consume queue's entry. */
+    /** The size of a consume queue entry in bytes. */
     static final int ENTRY_BYTES = Entries.BYTES;
 
     private static final int MIN_SEGMENT = 64 * 1024;
     private static final int MAX_SEGMENT = 1 << 30;
 
-    /** A file of as many bytes as the largest segment, and the rest of its last entry. */
+    /** A file as large as the largest segment, rounded up to a whole entry. */
     private static final int MAX_QUEUE_ENTRIES = MAX_SEGMENT / ENTRY_BYTES + 1;
 
-    /** Checks the ranges; a value outside is named in an {@link IllegalArgumentException}. */
+    /** Throws an {@link IllegalArgumentException} that names any value out of range. */
     public StoreSettings {
         if (segmentBytes < MIN_SEGMENT || segmentBytes > MAX_SEGMENT) {
             throw new IllegalArgumentException(
@@ -59,7 +59,7 @@ public record StoreSettings(
         }
     }
 
-    /** The original's defaults, in a folder. */
+    /** Returns Apache RocketMQ's defaults for a store in the given directory. */
     public static StoreSettings in(Path root, Host storeHost) {
         return new StoreSettings(
                 root,
@@ -77,7 +77,7 @@ public record StoreSettings(
                 KeyIndexSettings.DEFAULT);
     }
 
-    /** The same with another flush. */
+    /** Returns a copy with another flush mode. */
     public StoreSettings withSyncFlush(boolean sync) {
         return new StoreSettings(
                 root,
@@ -95,7 +95,7 @@ public record StoreSettings(
                 keyIndex);
     }
 
-    /** The same with files of another size. */
+    /** Returns a copy with other file sizes. */
     public StoreSettings withSizes(int segment, int queueEntries) {
         return new StoreSettings(
                 root,
@@ -113,7 +113,7 @@ public record StoreSettings(
                 keyIndex);
     }
 
-    /** The same with another key index. */
+    /** Returns a copy with other key index settings. */
     public StoreSettings withKeyIndex(KeyIndexSettings index) {
         return new StoreSettings(
                 root,
@@ -136,11 +136,11 @@ public record StoreSettings(
         return segmentBytes - 8;
     }
 
-    Path queueFolder() {
+    Path queueDirectory() {
         return layout().queueDirectory();
     }
 
-    Path indexFolder() {
+    Path indexDirectory() {
         return layout().indexDirectory();
     }
 

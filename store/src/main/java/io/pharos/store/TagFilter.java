@@ -1,11 +1,11 @@
 package io.pharos.store;
 
-/** Chooses messages by what their consume queue entry says of their tags. */
+/** Selects messages by the tags code in their consume queue entry. */
 @FunctionalInterface
 public interface TagFilter {
-    /** Takes all. */
+    /** Selects all messages. */
     TagFilter ALL = code -> true;
 
-    /** Whether a message with this code is wanted; hashes of different tags may be equal. */
+    /** Whether a message with this code is selected. Different tags may have the same hash. */
     boolean matches(long tagsCode);
 }

@@ -41,7 +41,7 @@ final class TierReads {
                 block.isEmpty() ? localMin : Math.min(localMin, block.get(0).queueOffset());
         if (first > found.next()) {
             tier.requireCovers(logStart);
-            // The log had lost these messages before their upload. Pop must not take a later one for a leased one.
+            // The log had lost these messages before their upload. Pop must not mistake a later one for a leased one.
             return found.as(Found.Status.NO_MATCHED_MESSAGE, first);
         }
         MessageRecord last = block.get(0);

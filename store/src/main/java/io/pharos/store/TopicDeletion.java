@@ -19,10 +19,10 @@ final class TopicDeletion {
         this.checkpoint = checkpoint;
     }
 
-    void delete(String topic, Runnable gone) throws IOException {
+    void delete(String topic, Runnable onRemoved) throws IOException {
         List<QueueKey> unopened = queues.unopened(topic);
         boolean known = writer.withAppendsPaused(() -> queues.forget(topic, unopened));
-        gone.run();
+        onRemoved.run();
         // A repeated deletion may follow one that failed to persist.
         if (known || queues.begun(topic) > 0 || queues.isDeleting(topic)) {
             persist(topic);

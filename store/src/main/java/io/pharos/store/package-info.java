@@ -1,4 +1,4 @@
-/** The log of messages and what is built from it: consume queues, key index, checkpoint. Knows no network. */
+/** The commit log and the data derived from it: consume queues, key index and checkpoint. Has no network code. */
 @NullMarked
 package io.pharos.store;
 

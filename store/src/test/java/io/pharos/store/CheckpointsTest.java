@@ -20,45 +20,46 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointsTest {
-    /** After a crash the original looks into so many segments for where to begin; the last one may be empty. */
-    private static final int THEIR_SEGMENTS = 10;
+    /** After a crash, Apache RocketMQ scans this many segments for its starting point. The last one may be empty. */
+    private static final int APACHE_SCANNED_SEGMENTS = 10;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theLastOneIsNeverFurtherBackThanTheOriginalLooks() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void checkpointStaysWithinTheSegmentsThatApacheRocketMqScans() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         ManualClock clock = new ManualClock();
         StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         LogWriter writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         LogFlusher flusher = new LogFlusher(opened.log(), settings, clock, writer);
         Checkpoints checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
         try (CommitLog log = opened.log()) {
-            for (int number = 0; log.end() < 3L * THEIR_SEGMENTS * StoreRig.SEGMENT; number++) {
-                RecordEncoder encoder = RecordEncoder.of(Deed.message(number), StoreRig.BROKER, settings.delays());
+            for (int number = 0; log.end() < 3L * APACHE_SCANNED_SEGMENTS * StoreRig.SEGMENT; number++) {
+                RecordEncoder encoder =
+                        RecordEncoder.of(NumberedMessage.message(number), StoreRig.BROKER, settings.delays());
                 writer.append(PendingRecords.of(List.of(encoder)), false).join();
                 checkpoints.write();
                 assertThat(log.end() - position())
-                        .as("bytes behind the last checkpoint")
-                        .isLessThan((THEIR_SEGMENTS - 2L) * StoreRig.SEGMENT);
+                        .as("bytes after the last checkpoint")
+                        .isLessThan((APACHE_SCANNED_SEGMENTS - 2L) * StoreRig.SEGMENT);
             }
         }
     }
 
     @Test
-    void thatOfAnEmptyLogIsNoLossForTheNextStart() throws Exception {
-        StoreSettings living = StoreRig.settings(folder.resolve("living"));
-        StoreRig.open(living).close();
-        Path killed = folder.resolve("killed");
-        try (MessageStore store = StoreRig.open(living)) {
+    void checkpointOfAnEmptyLogReportsNoLossAtStartup() throws Exception {
+        StoreSettings live = StoreRig.settings(directory.resolve("living"));
+        StoreRig.open(live).close();
+        Path killed = directory.resolve("killed");
+        try (MessageStore store = StoreRig.open(live)) {
             for (int number = 0; number < StoreRig.ENTRIES; number++) {
                 store.append(StoreRig.message("T", 0, "x"), true).join();
             }
-            StoreRig.copy(living.root(), killed);
+            StoreRig.copy(live.root(), killed);
         }
-        // What the queue has by then may be anything.
-        StoreRig.copy(living.queueFolder(), killed.resolve("consumequeue"));
+        // The queue's files may be in any state by then.
+        StoreRig.copy(live.queueDirectory(), killed.resolve("consumequeue"));
         try (MessageStore store = StoreRig.open(StoreRig.settings(killed))) {
             assertThat(store.report()).isEmpty();
             assertThat(store.maxOffset("T", 0)).isEqualTo(StoreRig.ENTRIES);
@@ -66,14 +67,14 @@ class CheckpointsTest {
     }
 
     @Test
-    void oneWithoutTimeIsNoLossForTheNextStart() throws Exception {
-        Path killed = folder.resolve("killed");
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder.resolve("living")))) {
+    void checkpointWithoutTimeReportsNoLossAtStartup() throws Exception {
+        Path killed = directory.resolve("killed");
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory.resolve("living")))) {
             for (int number = 0; number < 10; number++) {
-                store.append(Deed.message(number), true).join();
+                store.append(NumberedMessage.message(number), true).join();
             }
             assertThat(store.checkpoint(() -> false)).isTrue();
-            StoreRig.copy(folder.resolve("living"), killed);
+            StoreRig.copy(directory.resolve("living"), killed);
         }
         try (MessageStore store = StoreRig.open(StoreRig.settings(killed))) {
             assertThat(store.report()).isEmpty();
@@ -82,16 +83,16 @@ class CheckpointsTest {
     }
 
     @Test
-    void aQueueThatHasLostWhatTheyVouchForIsBuiltAgain() throws Exception {
+    void queueThatLostCoveredEntriesIsRebuilt() throws Exception {
         int messages = 2 * StoreRig.ENTRIES;
-        Path killed = folder.resolve("killed");
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder.resolve("living")))) {
+        Path killed = directory.resolve("killed");
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory.resolve("living")))) {
             for (int number = 0; number < messages; number++) {
                 store.append(StoreRig.message("T", 0, Integer.toString(number)), true)
                         .join();
                 assertThat(store.checkpoint(() -> true)).isTrue();
             }
-            StoreRig.copy(folder.resolve("living"), killed);
+            StoreRig.copy(directory.resolve("living"), killed);
         }
         Path last = killed.resolve("consumequeue/T/0")
                 .resolve(Segment.name((long) StoreRig.ENTRIES * StoreSettings.ENTRY_BYTES));
@@ -108,7 +109,7 @@ class CheckpointsTest {
     }
 
     private long position() throws IOException {
-        Checkpoint last = Checkpoint.read(folder.resolve("checkpoint"));
+        Checkpoint last = Checkpoint.read(directory.resolve("checkpoint"));
         return last == null ? 0 : last.position();
     }
 }

@@ -23,14 +23,14 @@ class ClockJumpTest {
     private static final Duration HOLD = Duration.ofDays(1);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ManualClock clock = new ManualClock();
     private MessageStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = StoreRig.open(StoreRig.settings(folder.resolve("store")), clock);
+        store = StoreRig.open(StoreRig.settings(directory.resolve("store")), clock);
         store.expiry().holdClockJumps(HOLD);
     }
 
@@ -106,7 +106,7 @@ class ClockJumpTest {
     @Test
     void storedMarksAreRead() throws IOException {
         close();
-        Files.writeString(folder.resolve("store/clock-marks"), "100 1600000000000\n4711 1699999999999\n");
+        Files.writeString(directory.resolve("store/clock-marks"), "100 1600000000000\n4711 1699999999999\n");
         open();
         assertThat(store.expiry().cutoff(YEAR.toMillis()).keepFrom()).isEqualTo(4711);
     }
@@ -114,7 +114,7 @@ class ClockJumpTest {
     @Test
     void tieredMessagesExpireByTheirOwnStoreTimes() throws IOException {
         store.expiry().holdClockJumps(Duration.ZERO);
-        try (TieredStore tier = new TieredStore(store, folder, 1)) {
+        try (TieredStore tier = new TieredStore(store, directory, 1)) {
             for (int day = 0; day < 3; day++) {
                 send(20, 1_500);
                 clock.advance(Duration.ofDays(1));

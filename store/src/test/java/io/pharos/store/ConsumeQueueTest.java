@@ -34,13 +34,13 @@ class ConsumeQueueTest {
     private static final int MESSAGE = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Disk disk = new Disk();
     private final AtomicLong inMemory = new AtomicLong();
 
     private ConsumeQueue queue() {
-        return queue(disk.wrapPath(folder));
+        return queue(disk.wrapPath(directory));
     }
 
     private ConsumeQueue queue(Path files) {
@@ -54,7 +54,7 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void theFirstMessageIsFoundWhileFilesBeforeItAreDeleted() throws Exception {
+    void minOffsetIsFoundWhileEarlierFilesAreDeleted() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, 10 * FILE_ENTRIES);
         queue.write(Long.MAX_VALUE);
@@ -64,15 +64,15 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void aFileThatTheDiskRefusedIsVouchedForWhenItHasBeenWrittenAnew() throws Exception {
+    void fileIsCoveredAfterAFailedFlushOnceItIsRewritten() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, FILE_ENTRIES / 2);
         queue.write(Long.MAX_VALUE);
         append(queue, FILE_ENTRIES);
-        disk.refuses = true;
+        disk.failsFlush = true;
         assertThatThrownBy(() -> queue.write(Long.MAX_VALUE)).isInstanceOf(IOException.class);
         assertThat(queue.unsyncedFrom()).isZero();
-        disk.refuses = false;
+        disk.failsFlush = false;
         disk.written = 0;
         queue.write(Long.MAX_VALUE);
         assertThat(disk.written).as("the first file, and what it lacked").isGreaterThan(FILE_ENTRIES * 20);
@@ -81,14 +81,14 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void entriesThatTheSystemDroppedWhenTheDiskRefusedThemAreVouchedForByNobody() throws Exception {
+    void entriesLostInAFailedFlushAreNeverCovered() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, FILE_ENTRIES / 2);
         queue.write(Long.MAX_VALUE);
-        disk.refuses = true;
-        disk.forgets = true;
+        disk.failsFlush = true;
+        disk.losesData = true;
         assertThatThrownBy(() -> queue.sync(new HashSet<>())).isInstanceOf(IOException.class);
-        disk.refuses = false;
+        disk.failsFlush = false;
         append(queue, FILE_ENTRIES);
         queue.write(Long.MAX_VALUE);
         queue.sync(new HashSet<>());
@@ -99,23 +99,23 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void aFileThatAKilledProcessFilledIsBroughtToTheDiskBeforeTheNextBegins() throws Exception {
+    void fileFilledByAKilledProcessIsFlushedBeforeTheNextStarts() throws Exception {
         ConsumeQueue killed = queue();
         append(killed, FILE_ENTRIES);
-        disk.refuses = true;
+        disk.failsFlush = true;
         assertThatThrownBy(() -> killed.write(Long.MAX_VALUE)).isInstanceOf(IOException.class);
         ConsumeQueue queue = queue();
         queue.loadFromFiles();
         assertThat(queue.next()).isEqualTo(FILE_ENTRIES);
-        assertThatThrownBy(() -> queue.doubt(3, 3 * MESSAGE))
-                .as("it tells the disk")
+        assertThatThrownBy(() -> queue.markUnsynced(3, 3 * MESSAGE))
+                .as("it flushes the file")
                 .isInstanceOf(IOException.class);
         assertThat(queue.unsyncedFrom()).isEqualTo(3 * MESSAGE);
     }
 
     @Test
-    void theEndOfAQueueThatBeganInTheMiddleOfAFileIsFoundAfterAFullDisk() throws Exception {
-        FaultyDisk small = new FaultyDisk(folder);
+    void endOfAQueueStartingMidFileIsFoundAfterAFullDisk() throws Exception {
+        FaultyDisk small = new FaultyDisk(directory);
         ConsumeQueue queue = queue(small.root());
         queue.begin(FILE_ENTRIES - 2);
         append(queue, 1);
@@ -127,8 +127,8 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void theEndOfAQueueThatBeganInTheMiddleOfAFileIsFoundWhereThatHadNoContent() throws Exception {
-        Files.write(folder.resolve(Segment.name(0)), new byte[FILE_ENTRIES * 20]);
+    void endOfAQueueStartingMidFileIsFoundInAZeroedFile() throws Exception {
+        Files.write(directory.resolve(Segment.name(0)), new byte[FILE_ENTRIES * 20]);
         ConsumeQueue queue = queue();
         queue.begin(FILE_ENTRIES - 2);
         append(queue, 1);
@@ -143,7 +143,7 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void theFirstMessageIsLookedForOnlyWhenItIsGone() throws Exception {
+    void minOffsetIsSearchedOnlyAfterItsMessageIsDeleted() throws Exception {
         ConsumeQueue queue = queue();
         for (int i = 0; i < 5 * FILE_ENTRIES; i++) {
             queue.append(1_000 + i * MESSAGE, MESSAGE, 0);
@@ -165,17 +165,17 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void entriesInMemoryAreCountedWhateverBecomesOfThem() throws Exception {
+    void inMemoryCountFollowsWritesFailuresAndTruncation() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, 25);
         queue.truncate(22);
         assertThat(inMemory).hasValue(22);
         queue.write(5 * MESSAGE);
         assertThat(inMemory).hasValue(17);
-        disk.refuses = true;
+        disk.failsFlush = true;
         assertThatThrownBy(() -> queue.write(Long.MAX_VALUE)).isInstanceOf(IOException.class);
         assertThat(inMemory).as("a full file could not be synced").hasValue(17);
-        disk.refuses = false;
+        disk.failsFlush = false;
         queue.truncate(3);
         assertThat(inMemory).hasValue(0);
         append(queue, 4);
@@ -184,12 +184,12 @@ class ConsumeQueueTest {
     }
 
     @Test
-    void nobodyWaitsForTheDiskToAddAnEntry() throws Exception {
+    void appendsDoNotWaitForDiskIo() throws Exception {
         ConsumeQueue queue = queue();
         append(queue, FILE_ENTRIES + FILE_ENTRIES / 2);
         List<Long> added = new ArrayList<>();
         disk.meanwhile = () -> {
-            // Senders have a thread of their own; here it has all the time that the disk takes.
+            // Producers have their own thread. Here it runs while the disk operation is in progress.
             CompletableFuture.runAsync(() -> append(queue, 1))
                     .orTimeout(60, TimeUnit.SECONDS)
                     .join();
@@ -212,21 +212,21 @@ class ConsumeQueueTest {
         }
     }
 
-    /** Lets things happen that take a second thread, or a bad disk. */
+    /** Simulates concurrent activity and disk failures. */
     private static final class Disk extends FilterFileSystemProvider {
         static final int DROPPED = 4 * FILE_ENTRIES;
 
-        /** Loses its first files when the next one is opened. */
+        /** This queue loses its first files when the next file is opened. */
         private @Nullable ConsumeQueue dropping;
 
-        private boolean refuses;
+        private boolean failsFlush;
 
-        /** Whether what it refuses is gone. */
-        private boolean forgets;
+        /** Whether a failed flush loses the data. */
+        private boolean losesData;
 
         private long written;
 
-        /** What happens whenever the disk has something to do. */
+        /** Runs during every disk operation. */
         private Runnable meanwhile = () -> {};
 
         Disk() {
@@ -244,10 +244,10 @@ class ConsumeQueueTest {
             return new FilterFileChannel(super.newFileChannel(path, options, attributes)) {
                 @Override
                 public void force(boolean metaData) throws IOException {
-                    if (refuses && forgets) {
+                    if (failsFlush && losesData) {
                         super.write(ByteBuffer.allocate(FILE_ENTRIES * 20), 0);
                     }
-                    if (refuses) {
+                    if (failsFlush) {
                         throw new IOException("Input/output error");
                     }
                     meanwhile.run();

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store makes of a folder that lost or damaged part of its files, after a crash. */
+/** Tests crash recovery of a store directory with lost or corrupt files. */
 class DamagedFolderTest {
     private static final int MESSAGES = 900;
 
@@ -54,19 +54,20 @@ class DamagedFolderTest {
     private StoreSettings settings;
     private final List<Appended> sent = new ArrayList<>();
 
-    /** Leaves the folder of a process that was killed: half of its messages before a checkpoint, half behind it. */
+    /** Creates the directory of a killed process, with half of its messages before a checkpoint and half after it. */
     @BeforeEach
     void crash() throws Exception {
-        StoreSettings living = StoreRig.settings(root.resolve("living"));
+        StoreSettings live = StoreRig.settings(root.resolve("living"));
         crashed = root.resolve("crashed");
         settings = StoreRig.settings(crashed);
         for (int half = 0; half < 2; half++) {
-            MessageStore store = StoreRig.open(living);
+            MessageStore store = StoreRig.open(live);
             for (int i = 0; i < MESSAGES / 2; i++) {
-                sent.add(store.append(Deed.message(sent.size()), true).get());
+                sent.add(
+                        store.append(NumberedMessage.message(sent.size()), true).get());
             }
             if (half == 1) {
-                StoreRig.copy(living.root(), crashed);
+                StoreRig.copy(live.root(), crashed);
             }
             store.close();
         }
@@ -92,15 +93,17 @@ class DamagedFolderTest {
         }
     }
 
-    /** All but some messages are there, at their offsets; those of the next messages follow all that were given. */
+    /** Checks that all but the lost messages are at their offsets, and that new messages reuse no offset. */
     private List<String> check(long... lost) throws Exception {
         List<String> report;
         try (MessageStore store = StoreRig.open(settings)) {
             report = store.report();
             check(store, lost);
-            for (long number = MESSAGES; number < MESSAGES + Deed.QUEUES; number++) {
-                assertThat(store.append(Deed.message(number), true).get().queueOffset())
-                        .isEqualTo(number / Deed.QUEUES);
+            for (long number = MESSAGES; number < MESSAGES + NumberedMessage.QUEUES; number++) {
+                assertThat(store.append(NumberedMessage.message(number), true)
+                                .get()
+                                .queueOffset())
+                        .isEqualTo(number / NumberedMessage.QUEUES);
             }
         }
         try (MessageStore store = StoreRig.open(settings)) {
@@ -113,26 +116,27 @@ class DamagedFolderTest {
 
     private static void check(MessageStore store, long... lost) throws IOException {
         List<Long> missing = LongStream.of(lost).boxed().toList();
-        for (int queue = 0; queue < Deed.QUEUES; queue++) {
+        for (int queue = 0; queue < NumberedMessage.QUEUES; queue++) {
             int of = queue;
             List<Long> wanted = LongStream.range(0, MESSAGES)
-                    .filter(number -> Deed.queue(number) == of && !missing.contains(number))
+                    .filter(number -> NumberedMessage.queue(number) == of && !missing.contains(number))
                     .boxed()
                     .toList();
-            List<Long> found = StoreRig.all(store, Deed.TOPIC, queue).stream()
-                    .filter(record -> record.queueOffset() < MESSAGES / Deed.QUEUES)
-                    .peek(record -> assertThat(record.queueOffset()).isEqualTo(Deed.number(record) / Deed.QUEUES))
-                    .map(Deed::number)
+            List<Long> found = StoreRig.all(store, NumberedMessage.TOPIC, queue).stream()
+                    .filter(record -> record.queueOffset() < MESSAGES / NumberedMessage.QUEUES)
+                    .peek(record -> assertThat(record.queueOffset())
+                            .isEqualTo(NumberedMessage.number(record) / NumberedMessage.QUEUES))
+                    .map(NumberedMessage::number)
                     .toList();
             assertThat(found).as("queue %d", queue).isEqualTo(wanted);
         }
     }
 
     @Test
-    void aKilledProcessLeavesNothingToReport() throws Exception {
+    void killedProcessNeedsNoRepair() throws Exception {
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.recordsRead())
-                    .as("only what the checkpoint does not vouch for")
+                    .as("only what the checkpoint does not cover")
                     .isEqualTo(MESSAGES / 2);
         }
         assertThat(check()).isEmpty();
@@ -140,38 +144,39 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 8, 20, 28, 36, 84, 100})
-    void aDamagedRecordCostsItselfAlone(int place) throws Exception {
+    void corruptRecordLosesOnlyItself(int position) throws Exception {
         int number = MESSAGES - 100;
         long at = sent.get(number).physicalOffset(0);
-        overwrite(segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + place, new byte[] {0x55, 0x55, 0x55, 0x55});
+        overwrite(
+                segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + position, new byte[] {0x55, 0x55, 0x55, 0x55});
         assertThat(check(number)).anySatisfy(line -> assertThat(line).contains("corrupt from offset " + at));
     }
 
     @ParameterizedTest
     @CsvSource({"12, 1", "24, 5"})
-    void aRecordThatNamesTheQueueOffsetOfAnotherCostsItselfAlone(int place, byte value) throws Exception {
+    void recordWithAnotherRecordsQueueOffsetLosesOnlyItself(int position, byte value) throws Exception {
         int number = MESSAGES - 100;
         long at = sent.get(number).physicalOffset(0);
-        overwrite(segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + place, new byte[] {0, 0, 0, value});
+        overwrite(segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + position, new byte[] {0, 0, 0, value});
         assertThat(check(number)).anySatisfy(line -> assertThat(line).contains("the first is at offset " + at));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aRecordThatNamesAnOffsetFarAheadCostsItselfAlone(int damaged) throws Exception {
+    void recordWithAQueueOffsetFarAheadLosesOnlyItself(int corrupt) throws Exception {
         StoreSettings small = StoreRig.settings(root.resolve("small"));
         List<String> bodies = new ArrayList<>(List.of("a", "b", "c", "d"));
         long at = -1;
         try (MessageStore store = StoreRig.open(small)) {
             for (String body : bodies) {
-                long place =
+                long position =
                         store.append(StoreRig.message("T", 0, body), true).get().physicalOffset(0);
-                at = body.equals(bodies.get(damaged)) ? place : at;
+                at = body.equals(bodies.get(corrupt)) ? position : at;
             }
         }
         overwrite(small.commitLog().resolve(Segment.name(0)), at + RecordFormat.QUEUE_OFFSET_AT + 5, new byte[] {1});
-        Loss.CHECKPOINT_AND_QUEUES.strike(small);
-        bodies.remove(damaged);
+        Loss.CHECKPOINT_AND_QUEUES.apply(small);
+        bodies.remove(corrupt);
         try (MessageStore store = StoreRig.open(small)) {
             assertThat(store.report()).isNotEmpty();
             assertThat(StoreRig.bodies(store, "T", 0)).isEqualTo(bodies);
@@ -180,7 +185,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aRecordThatNamesAnOffsetFarAheadDoesNotFillTheMemory() throws Exception {
+    void recordWithAQueueOffsetFarAheadDoesNotExhaustMemory() throws Exception {
         StoreSettings small = StoreRig.settings(root.resolve("small")).withSizes(StoreRig.SEGMENT, 1_000_000);
         long at;
         try (MessageStore store = StoreRig.open(small)) {
@@ -188,7 +193,7 @@ class DamagedFolderTest {
             at = store.append(StoreRig.message("T", 0, "b"), true).get().physicalOffset(0);
         }
         overwrite(small.commitLog().resolve(Segment.name(0)), at + RecordFormat.QUEUE_OFFSET_AT + 5, new byte[] {0x10});
-        Loss.CHECKPOINT_AND_QUEUES.strike(small);
+        Loss.CHECKPOINT_AND_QUEUES.apply(small);
         AtomicInteger largest = new AtomicInteger();
         FilterFileSystemProvider disk = new FilterFileSystemProvider("measured://", FileSystems.getDefault()) {
             @Override
@@ -212,7 +217,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aSegmentWhoseEndIsLostIsNotTakenIntoMemory() throws Exception {
+    void segmentWithALostEndIsNotLoadedOntoTheHeap() throws Exception {
         int bytes = 64 << 20;
         StoreSettings large = StoreRig.settings(root.resolve("large")).withSizes(bytes, StoreRig.ENTRIES);
         byte[] next;
@@ -227,9 +232,9 @@ class DamagedFolderTest {
             overwrite(large.commitLog().resolve(Segment.name(0)), second, new byte[next.length]);
         }
         ByteBuffer.wrap(next).putLong(RecordFormat.PHYSICAL_OFFSET_AT, bytes);
-        Path behind = large.commitLog().resolve(Segment.name(bytes));
-        Files.write(behind, next);
-        Loss.CHECKPOINT_AND_QUEUES.strike(large);
+        Path following = large.commitLog().resolve(Segment.name(bytes));
+        Files.write(following, next);
+        Loss.CHECKPOINT_AND_QUEUES.apply(large);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         try (MessageStore store = StoreRig.open(large)) {
@@ -239,7 +244,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aDamagedRecordThatIsLongerThanTheNextIsLookedForCostsItselfAlone() throws Exception {
+    void corruptRecordLongerThanTheLookAheadLosesOnlyItself() throws Exception {
         int body = 40 << 20;
         StoreSettings large = StoreRig.settings(root.resolve("large")).withSizes(64 << 20, StoreRig.ENTRIES);
         long at;
@@ -250,14 +255,14 @@ class DamagedFolderTest {
             store.append(StoreRig.message("T", 0, "b"), true).get();
         }
         overwrite(large.commitLog().resolve(Segment.name(0)), at + body / 2, new byte[1]);
-        Loss.CHECKPOINT_AND_QUEUES.strike(large);
+        Loss.CHECKPOINT_AND_QUEUES.apply(large);
         try (MessageStore store = StoreRig.open(large)) {
             assertThat(StoreRig.bodies(store, "T", 0)).containsExactly("b");
         }
     }
 
     @Test
-    void theLastMessageOfAQueueKeepsItsOffsetWhenItIsDamaged() throws Exception {
+    void corruptLastMessageOfAQueueKeepsItsOffset() throws Exception {
         int number = MESSAGES - 3;
         long at = sent.get(number).physicalOffset(0);
         overwrite(segment(at / StoreRig.SEGMENT), at % StoreRig.SEGMENT + 90, new byte[] {1, 2, 3, 4});
@@ -266,40 +271,43 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0})
-    void damageWhereTheClockWasSetBackCostsItselfAlone(int place) throws Exception {
+    void corruptRecordAtABackwardClockJumpLosesOnlyItself(int position) throws Exception {
         ManualClock clock = new ManualClock();
-        StoreSettings living = StoreRig.settings(root.resolve("clock"));
+        StoreSettings live = StoreRig.settings(root.resolve("clock"));
         Path copy = root.resolve("clock-crashed");
         int messages = 20;
         int back = messages / 2;
-        long damaged = -1;
-        try (MessageStore store = StoreRig.open(living, clock)) {
+        long corrupt = -1;
+        try (MessageStore store = StoreRig.open(live, clock)) {
             for (int number = 0; number < messages; number++) {
                 if (number == back) {
                     clock.jumpWallTo(clock.wallMillis() - Duration.ofHours(1).toMillis());
                 }
-                long at = store.append(Deed.message(number), true).get().physicalOffset(0);
-                damaged = number == back + place ? at : damaged;
+                long at = store.append(NumberedMessage.message(number), true)
+                        .get()
+                        .physicalOffset(0);
+                corrupt = number == back + position ? at : corrupt;
             }
-            StoreRig.copy(living.root(), copy);
+            StoreRig.copy(live.root(), copy);
         }
         StoreSettings left = StoreRig.settings(copy);
-        overwrite(left.commitLog().resolve(Segment.name(0)), damaged, new byte[] {0x55, 0x55});
+        overwrite(left.commitLog().resolve(Segment.name(0)), corrupt, new byte[] {0x55, 0x55});
         try (MessageStore store = StoreRig.open(left, clock)) {
             List<Long> found = new ArrayList<>();
-            for (int queue = 0; queue < Deed.QUEUES; queue++) {
-                StoreRig.all(store, Deed.TOPIC, queue).forEach(record -> found.add(Deed.number(record)));
+            for (int queue = 0; queue < NumberedMessage.QUEUES; queue++) {
+                StoreRig.all(store, NumberedMessage.TOPIC, queue)
+                        .forEach(record -> found.add(NumberedMessage.number(record)));
             }
             assertThat(found)
                     .containsExactlyInAnyOrderElementsOf(LongStream.range(0, messages)
-                            .filter(number -> number != back + place)
+                            .filter(number -> number != back + position)
                             .boxed()
                             .toList());
         }
     }
 
     @Test
-    void damageOverTheEndOfASegmentIsSteppedOver() throws Exception {
+    void corruptionUpToTheEndOfASegmentIsSkipped() throws Exception {
         long border = sent.get(MESSAGES - 1).physicalOffset(0) / StoreRig.SEGMENT * StoreRig.SEGMENT;
         int from = 0;
         while (sent.get(from).physicalOffset(0) < border - 2_000) {
@@ -316,7 +324,7 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTailThatIsCutOrZeroedCostsWhatItHeld(boolean zeroed) throws Exception {
+    void truncatedOrZeroedTailLosesOnlyItsRecords(boolean zeroed) throws Exception {
         int first = MESSAGES - 5;
         long at = sent.get(first).physicalOffset(0) + 30;
         int inSegment = (int) (at % StoreRig.SEGMENT);
@@ -335,7 +343,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aLastRecordThatLostItsBeginningIsCutAndSaidToBe() throws Exception {
+    void lastRecordWithoutItsStartIsTruncatedAndReported() throws Exception {
         int last = MESSAGES - 1;
         long at = sent.get(last).physicalOffset(0);
         overwrite(lastSegment(), at % StoreRig.SEGMENT, new byte[Long.BYTES]);
@@ -348,7 +356,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aLossIsNoticedAfterAStartWithoutMessagesToo() throws Exception {
+    void lossIsDetectedAfterARunWithoutMessages() throws Exception {
         StoreRig.open(settings).close();
         StoreRig.open(settings).close();
         int last = MESSAGES - 1;
@@ -358,7 +366,7 @@ class DamagedFolderTest {
     }
 
     @Test
-    void theShortestRecordIsReplacedToo() throws Exception {
+    void shortestRecordIsReplacedByAFiller() throws Exception {
         StoreSettings small = StoreRig.settings(root.resolve("small"));
         Message shortest = new Message("T", 0, 0, 0, 0, StoreRig.PRODUCER, 0, 0, "", ByteBuffer.allocate(0));
         try (MessageStore store = StoreRig.open(small)) {
@@ -366,7 +374,7 @@ class DamagedFolderTest {
             store.append(StoreRig.message("T", 0, "next"), true).get();
         }
         overwrite(small.commitLog().resolve(Segment.name(0)), RecordFormat.MAGIC_AT, new byte[1]);
-        Loss.delete(small.queueFolder());
+        Loss.delete(small.queueDirectory());
         try (MessageStore store = StoreRig.open(small)) {
             assertThat(store.recordAt(0)).isPresent();
             assertThat(StoreRig.bodies(store, "T", 0)).containsExactly("next");
@@ -374,15 +382,15 @@ class DamagedFolderTest {
     }
 
     @Test
-    void anEmptyLastSegmentIsNone() throws Exception {
-        Path behind = segment(Loss.list(settings.commitLog()).size());
-        Files.write(behind, new byte[0]);
-        assertThat(check()).containsExactly("the last segment " + behind + " was empty and is deleted");
+    void emptyLastSegmentIsDeleted() throws Exception {
+        Path following = segment(Loss.list(settings.commitLog()).size());
+        Files.write(following, new byte[0]);
+        assertThat(check()).containsExactly("the last segment " + following + " was empty and is deleted");
     }
 
     @Test
-    void aLostLastSegmentLetsOffsetsGoOn() throws Exception {
-        // A checkpoint had vouched for it: the disk has lied.
+    void offsetsAreNotReusedAfterTheLastSegmentIsLost() throws Exception {
+        // A checkpoint covers the segment, so the disk has lost flushed data.
         StoreRig.open(settings).close();
         long start = sent.get(MESSAGES - 1).physicalOffset(0) / StoreRig.SEGMENT * StoreRig.SEGMENT;
         for (long number = start / StoreRig.SEGMENT; Files.deleteIfExists(segment(number)); number++) {
@@ -396,10 +404,10 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void queuesWhoseLogIsElsewhereAreLeftAsTheyAre(boolean original) throws Exception {
+    void queuesAreUntouchedIfTheLogIsElsewhere(boolean isApacheStore) throws Exception {
         StoreRig.open(settings).close();
-        if (original) {
-            handOver(settings);
+        if (isApacheStore) {
+            markAsApacheStore(settings);
         }
         Path elsewhere = Files.move(settings.commitLog(), root.resolve("elsewhere"));
         assertThatThrownBy(() -> StoreRig.open(settings))
@@ -412,8 +420,8 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aStartThatMeetsAPlaceThatTheDiskCannotReadSaysWhatToDo() throws Exception {
-        WornDisk disk = new WornDisk();
+    void badBlockAtStartupFailsWithARemedy() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
         StoreSettings worn = StoreRig.settings(disk.wrapPath(root.resolve("worn")));
         try (MessageStore store = StoreRig.open(worn)) {
             store.append(StoreRig.message("T", 0, "a"), true).join();
@@ -426,10 +434,10 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aQueueWhoseLastEntryTheDiskCannotReadIsBuiltAgain() throws Exception {
+    void queueWithAnUnreadableLastEntryIsRebuilt() throws Exception {
         StoreRig.open(settings).close();
-        WornDisk disk = new WornDisk("consumequeue/" + Deed.TOPIC + "/2");
-        int last = (MESSAGES / Deed.QUEUES - 1) % StoreRig.ENTRIES;
+        BadBlockDisk disk = new BadBlockDisk("consumequeue/" + NumberedMessage.TOPIC + "/2");
+        int last = (MESSAGES / NumberedMessage.QUEUES - 1) % StoreRig.ENTRIES;
         disk.setBad((long) last * StoreSettings.ENTRY_BYTES);
         StoreLoader.Opened opened =
                 new StoreLoader(StoreRig.settings(disk.wrapPath(crashed)).layout(), false).open();
@@ -445,14 +453,14 @@ class DamagedFolderTest {
     }
 
     @Test
-    void whoComesByAnEntryThatTheDiskCannotReadHearsWhatToDo() throws Exception {
+    void readOfAnUnreadableEntryFailsWithARemedy() throws Exception {
         StoreRig.open(settings).close();
-        Path queue = settings.queueFolder().resolve(Deed.TOPIC).resolve("2");
-        WornDisk disk = new WornDisk(queue.toString());
+        Path queue = settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("2");
+        BadBlockDisk disk = new BadBlockDisk(queue.toString());
         try (MessageStore store = StoreRig.open(StoreRig.settings(disk.wrapPath(crashed)))) {
-            assertThat(StoreRig.all(store, Deed.TOPIC, 2)).isNotEmpty();
+            assertThat(StoreRig.all(store, NumberedMessage.TOPIC, 2)).isNotEmpty();
             disk.setBad(0);
-            assertThatThrownBy(() -> StoreRig.all(store, Deed.TOPIC, 2))
+            assertThatThrownBy(() -> StoreRig.all(store, NumberedMessage.TOPIC, 2))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(queue.resolve(Segment.name(0)).toString())
                     .hasMessageContaining("delete the file's directory");
@@ -463,9 +471,9 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aQueueOfWhichTheDiskCannotReadAPlaceIsBuiltAgainByTheNextStart() throws Exception {
+    void queueWithABadBlockIsRebuiltAtTheNextStartup() throws Exception {
         int messages = 500;
-        WornDisk disk = new WornDisk("consumequeue");
+        BadBlockDisk disk = new BadBlockDisk("consumequeue");
         StoreSettings worn =
                 StoreRig.settings(disk.wrapPath(root.resolve("worn"))).withSizes(StoreRig.SEGMENT, 2 * messages);
         try (MessageStore store = StoreRig.open(worn)) {
@@ -495,33 +503,33 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aQueueWhoseFilesAreMissedLateIsBuiltAgainByTheNextStart() throws Exception {
+    void queueWhoseLossIsDetectedLateIsRebuiltAtTheNextStartup() throws Exception {
         StoreRig.open(settings).close();
         try (MessageStore store = StoreRig.open(settings)) {
-            // As where a start looked into others only.
-            Loss.ONE.strike(settings);
-            assertThat(StoreRig.all(store, Deed.TOPIC, 1)).isEmpty();
-            assertThat(store.maxOffset(Deed.TOPIC, 1)).isEqualTo(MESSAGES / Deed.QUEUES);
+            // As if startup had checked only other queues.
+            Loss.ONE.apply(settings);
+            assertThat(StoreRig.all(store, NumberedMessage.TOPIC, 1)).isEmpty();
+            assertThat(store.maxOffset(NumberedMessage.TOPIC, 1)).isEqualTo(MESSAGES / NumberedMessage.QUEUES);
         }
         assertThat(check()).singleElement().asString().contains("1 consume queues");
     }
 
     @Test
-    void aQueueIsBuiltAgainThoughItsFilesWereWrittenAfterTheirLossWasSeen() throws Exception {
+    void queueIsRebuiltEvenIfWrittenAfterItsLossWasDetected() throws Exception {
         StoreRig.open(settings).close();
         StoreSettings killed = StoreRig.settings(root.resolve("killed"));
         try (MessageStore store = StoreRig.open(settings)) {
-            Loss.ONE.strike(settings);
-            assertThat(StoreRig.all(store, Deed.TOPIC, 1)).isEmpty();
+            Loss.ONE.apply(settings);
+            assertThat(StoreRig.all(store, NumberedMessage.TOPIC, 1)).isEmpty();
             StoreRig.copy(settings.root(), killed.root());
         }
-        // What a message at the next offset makes of them, when the process is killed before its checkpoint.
-        Path queue = killed.queueFolder().resolve(Deed.TOPIC).resolve("1");
+        // The files that a message at the next offset leaves if the process is killed before its checkpoint.
+        Path queue = killed.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("1");
         ByteBuffer holes = ByteBuffer.allocate(StoreRig.ENTRIES * StoreSettings.ENTRY_BYTES);
         while (holes.hasRemaining()) {
             holes.putLong(0).putInt(Entries.HOLE).putLong(0);
         }
-        for (int entry = 0; entry < MESSAGES / Deed.QUEUES; entry += StoreRig.ENTRIES) {
+        for (int entry = 0; entry < MESSAGES / NumberedMessage.QUEUES; entry += StoreRig.ENTRIES) {
             new QueueFiles(queue, StoreRig.ENTRIES, new OpenFiles(1)).write(entry, holes.rewind());
         }
         settings = killed;
@@ -530,14 +538,17 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "0, -1", "30, 0", "30, -1", "30, 85"})
-    void nobodyIsLedPastAnEntryThatTheDiskHasLost(int lost, byte left) throws Exception {
+    void readsDoNotSkipACorruptEntry(int lost, byte left) throws Exception {
         StoreRig.open(settings).close();
-        Path file = settings.queueFolder().resolve(Deed.TOPIC).resolve("1").resolve(Segment.name(0));
+        Path file = settings.queueDirectory()
+                .resolve(NumberedMessage.TOPIC)
+                .resolve("1")
+                .resolve(Segment.name(0));
         byte[] bytes = new byte[5 * StoreSettings.ENTRY_BYTES];
         Arrays.fill(bytes, left);
         overwrite(file, (long) lost * StoreSettings.ENTRY_BYTES, bytes);
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThatThrownBy(() -> StoreRig.all(store, Deed.TOPIC, 1))
+            assertThatThrownBy(() -> StoreRig.all(store, NumberedMessage.TOPIC, 1))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("offset " + lost + " of queue");
         }
@@ -546,13 +557,14 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2 * StoreRig.ENTRIES})
-    void nobodyIsLedPastAQueueFileThatIsDeletedUnderTheStore(int lost) throws Exception {
+    void readsDoNotSkipAQueueFileDeletedAtRunTime(int lost) throws Exception {
         StoreRig.open(settings).close();
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThat(store.maxOffset(Deed.TOPIC, 1)).isEqualTo(MESSAGES / Deed.QUEUES);
-            Path queue = settings.queueFolder().resolve(Deed.TOPIC).resolve("1");
+            assertThat(store.maxOffset(NumberedMessage.TOPIC, 1)).isEqualTo(MESSAGES / NumberedMessage.QUEUES);
+            Path queue =
+                    settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("1");
             Files.delete(queue.resolve(Segment.name((long) lost * StoreSettings.ENTRY_BYTES)));
-            assertThatThrownBy(() -> StoreRig.all(store, Deed.TOPIC, 1))
+            assertThatThrownBy(() -> StoreRig.all(store, NumberedMessage.TOPIC, 1))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("offset " + lost + " of queue");
         }
@@ -560,27 +572,29 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aQueueFileThatIsDeletedWhileMessagesComeIsBuiltAgain() throws Exception {
+    void queueFileDeletedBetweenAppendsIsRebuilt() throws Exception {
         StoreRig.open(settings).close();
         try (MessageStore store = StoreRig.open(settings)) {
-            store.append(StoreRig.message(Deed.TOPIC, 1, "before"), true).join();
+            store.append(StoreRig.message(NumberedMessage.TOPIC, 1, "before"), true)
+                    .join();
             assertThat(store.checkpoint()).isTrue();
-            // Who reads the first file makes the queue let go of the last.
-            store.read(Deed.TOPIC, 1, 0, 1, 1, TagFilter.ALL).release();
-            List<Path> files =
-                    Loss.list(settings.queueFolder().resolve(Deed.TOPIC).resolve("1"));
+            // Reading the first file makes the queue close the last one.
+            store.read(NumberedMessage.TOPIC, 1, 0, 1, 1, TagFilter.ALL).release();
+            List<Path> files = Loss.list(
+                    settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("1"));
             Files.delete(files.get(files.size() - 1));
-            store.append(StoreRig.message(Deed.TOPIC, 1, "after"), true).join();
+            store.append(StoreRig.message(NumberedMessage.TOPIC, 1, "after"), true)
+                    .join();
         }
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.report()).singleElement().asString().contains("1 consume queues");
             check(store);
-            assertThat(StoreRig.bodies(store, Deed.TOPIC, 1)).endsWith("before", "after");
+            assertThat(StoreRig.bodies(store, NumberedMessage.TOPIC, 1)).endsWith("before", "after");
         }
     }
 
     @Test
-    void aDamagedMessageKeepsItsOffsetAtTheEndOfASegment() throws Exception {
+    void corruptMessageAtTheEndOfASegmentKeepsItsOffset() throws Exception {
         Path killed = root.resolve("killed");
         Appended last;
         int topics = 0;
@@ -605,33 +619,33 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aLogThatIsLostIsGivenUpWithItsQueues() throws Exception {
+    void storeStartsWithoutItsLogOnceTheQueuesAreMoved() throws Exception {
         StoreRig.open(settings).close();
         Loss.delete(settings.commitLog());
         assertThatThrownBy(() -> StoreRig.open(settings))
-                .hasMessageEndingWith("move " + settings.queueFolder() + " away");
-        Files.move(settings.queueFolder(), root.resolve("away"));
+                .hasMessageEndingWith("move " + settings.queueDirectory() + " away");
+        Files.move(settings.queueDirectory(), root.resolve("away"));
         StoreRig.open(settings).close();
         check(LongStream.range(0, MESSAGES).toArray());
     }
 
-    /** What can happen to the consume queues. */
+    /** The ways in which consume queues can be lost. */
     enum Loss {
         ALL {
             @Override
-            void strike(StoreSettings settings) throws IOException {
-                delete(settings.queueFolder());
+            void apply(StoreSettings settings) throws IOException {
+                delete(settings.queueDirectory());
             }
         },
         ONE {
             @Override
-            void strike(StoreSettings settings) throws IOException {
-                delete(settings.queueFolder().resolve(Deed.TOPIC).resolve("1"));
+            void apply(StoreSettings settings) throws IOException {
+                delete(settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("1"));
             }
         },
         MOVED_ASIDE {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 for (Path file : files(settings)) {
                     Files.move(file, file.resolveSibling(file.getFileName() + ".bad"));
                 }
@@ -639,37 +653,37 @@ class DamagedFolderTest {
         },
         FIRST_FILE {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 Files.delete(files(settings).get(0));
             }
         },
         MIDDLE_FILE {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 Files.delete(files(settings).get(1));
             }
         },
         LAST_FILE {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 Files.delete(last(settings));
             }
         },
         LAST_FILE_EMPTY {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 truncate(last(settings), 0);
             }
         },
         LAST_FILE_ZEROED {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 overwrite(last(settings), 0, new byte[StoreRig.ENTRIES * StoreSettings.ENTRY_BYTES]);
             }
         },
         MANIFEST {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 for (Path file : list(settings.root())) {
                     if (file.getFileName().toString().startsWith("queues.")) {
                         Files.write(file, new byte[0]);
@@ -679,30 +693,30 @@ class DamagedFolderTest {
         },
         MANIFEST_AND_QUEUES {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 for (Path file : list(settings.root())) {
                     if (file.getFileName().toString().startsWith("queues.")) {
                         Files.delete(file);
                     }
                 }
-                delete(settings.queueFolder());
+                delete(settings.queueDirectory());
             }
         },
         CHECKPOINT {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 Files.write(settings.root().resolve("checkpoint"), new byte[0]);
             }
         },
         CHECKPOINT_AND_QUEUES {
             @Override
-            void strike(StoreSettings settings) throws IOException {
+            void apply(StoreSettings settings) throws IOException {
                 Files.delete(settings.root().resolve("checkpoint"));
-                delete(settings.queueFolder());
+                delete(settings.queueDirectory());
             }
         };
 
-        abstract void strike(StoreSettings settings) throws IOException;
+        abstract void apply(StoreSettings settings) throws IOException;
 
         static Path last(StoreSettings settings) throws IOException {
             List<Path> files = files(settings);
@@ -710,19 +724,20 @@ class DamagedFolderTest {
         }
 
         private static List<Path> files(StoreSettings settings) throws IOException {
-            List<Path> files = list(settings.queueFolder().resolve(Deed.TOPIC).resolve("2"));
+            List<Path> files = list(
+                    settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("2"));
             assertThat(files).hasSizeGreaterThan(2);
             return files;
         }
 
-        static List<Path> list(Path folder) throws IOException {
-            try (Stream<Path> files = Files.list(folder)) {
+        static List<Path> list(Path directory) throws IOException {
+            try (Stream<Path> files = Files.list(directory)) {
                 return files.sorted().toList();
             }
         }
 
-        static void delete(Path folder) throws IOException {
-            try (Stream<Path> files = Files.walk(folder)) {
+        static void delete(Path directory) throws IOException {
+            try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
                     Files.delete(file);
                 }
@@ -732,17 +747,17 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsBuiltFromTheLogIsBuiltAgain(Loss loss) throws Exception {
-        loss.strike(settings);
+    void derivedFilesAreRebuiltAfterACrash(Loss loss) throws Exception {
+        loss.apply(settings);
         check();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void queuesOfTheOriginalThatAStartHasNotBuiltToTheEndAreBuiltByTheNext(boolean opened) throws Exception {
+    void interruptedBuildOfApacheQueuesIsCompletedAtTheNextStartup(boolean opened) throws Exception {
         StoreRig.open(settings).close();
-        Loss.MANIFEST_AND_QUEUES.strike(settings);
-        handOver(settings);
+        Loss.MANIFEST_AND_QUEUES.apply(settings);
+        markAsApacheStore(settings);
         StoreLoader.Opened interrupted = new StoreLoader(settings.layout(), false).open();
         interrupted.queues().write(sent.get(MESSAGES / 2).physicalOffset(0));
         interrupted.queues().close();
@@ -753,8 +768,8 @@ class DamagedFolderTest {
         check();
     }
 
-    /** Makes a folder one that the original has left, whose checkpoint has times alone. */
-    private static void handOver(StoreSettings settings) throws IOException {
+    /** Makes a directory look like Apache RocketMQ's, whose checkpoint has only times. */
+    private static void markAsApacheStore(StoreSettings settings) throws IOException {
         long later = Clock.system().wallMillis() + 60_000;
         ByteBuffer times =
                 ByteBuffer.allocate(4096).putLong(later).putLong(later).putLong(later);
@@ -762,41 +777,41 @@ class DamagedFolderTest {
     }
 
     @Test
-    void aMessageOfTheOriginalMayHaveZerosInItsProperties() throws Exception {
-        StoreSettings theirs = StoreRig.settings(root.resolve("theirs"));
+    void apacheMessageMayHaveZerosInItsProperties() throws Exception {
+        StoreSettings apache = StoreRig.settings(root.resolve("theirs"));
         List<String> bodies = List.of("a", "b", "c");
         List<Long> ends = new ArrayList<>();
-        try (MessageStore store = StoreRig.open(theirs)) {
+        try (MessageStore store = StoreRig.open(apache)) {
             for (String body : bodies) {
                 store.append(StoreRig.message("T", 0, body), true).get();
                 ends.add(store.logEnd());
             }
         }
         for (long end : ends.subList(1, 3)) {
-            overwrite(theirs.commitLog().resolve(Segment.name(0)), end - 2, new byte[1]);
+            overwrite(apache.commitLog().resolve(Segment.name(0)), end - 2, new byte[1]);
         }
-        handOver(theirs);
-        try (MessageStore store = StoreRig.open(theirs)) {
+        markAsApacheStore(apache);
+        try (MessageStore store = StoreRig.open(apache)) {
             assertThat(store.report()).isEmpty();
             assertThat(StoreRig.bodies(store, "T", 0)).isEqualTo(bodies);
         }
-        Loss.ALL.strike(theirs);
-        StoreLoader.Opened interrupted = new StoreLoader(theirs.layout(), false).open();
+        Loss.ALL.apply(apache);
+        StoreLoader.Opened interrupted = new StoreLoader(apache.layout(), false).open();
         interrupted.queues().close();
         interrupted.log().close();
-        try (MessageStore store = StoreRig.open(theirs)) {
+        try (MessageStore store = StoreRig.open(apache)) {
             assertThat(StoreRig.bodies(store, "T", 0)).isEqualTo(bodies);
         }
     }
 
     @Test
-    void aLossOfPowerWhileQueuesAreBuiltAgainCostsNothing() throws Exception {
+    void powerLossDuringAQueueRebuildLosesNothing() throws Exception {
         StoreRig.open(settings).close();
-        Loss.ALL.strike(settings);
+        Loss.ALL.apply(settings);
         for (int seed = 0; seed < 20; seed++) {
-            Path folder = root.resolve("again-" + seed);
-            StoreRig.copy(crashed, folder);
-            FaultyDisk disk = new FaultyDisk(folder);
+            Path directory = root.resolve("again-" + seed);
+            StoreRig.copy(crashed, directory);
+            FaultyDisk disk = new FaultyDisk(directory);
             StoreLoader.Opened opened =
                     new StoreLoader(StoreRig.settings(disk.root()).layout(), true).open();
             opened.queues().write(opened.log().end());
@@ -812,9 +827,9 @@ class DamagedFolderTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsBuiltFromTheLogIsBuiltAgainAfterAProperStopToo(Loss loss) throws Exception {
+    void derivedFilesAreRebuiltAfterACleanShutdown(Loss loss) throws Exception {
         StoreRig.open(settings).close();
-        loss.strike(settings);
+        loss.apply(settings);
         check();
     }
 }

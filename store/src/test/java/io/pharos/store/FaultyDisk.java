@@ -27,23 +27,23 @@ import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder of the real file system that remembers what was brought to the disk. {@link #losePower} makes of it what a
- * loss of power might have left: of all that was not synced, any sectors and any names may be there or not. It can also be
- * full, or fail to sync: then it takes what did not get there for clean, as Linux does, until it is written again. Thread-safe.
+ * A directory of the real file system that tracks what was flushed. {@link #losePower} produces what a power failure
+ * might leave: each unflushed sector and directory entry may or may not survive. The disk can also be full, or fail to
+ * flush. As in Linux, the data of a failed flush then counts as clean until it is rewritten. Thread-safe.
  */
 final class FaultyDisk extends FilterFileSystemProvider {
     private static final int SECTOR = 512;
 
     private final Path real;
 
-    /** What each path is now; guarded by this. */
+    /** The current node of each path; guarded by this. */
     private final Map<Path, Node> now = new HashMap<>();
 
     private volatile boolean full;
     private volatile boolean failing;
 
     /**
-     * Begins with what the folder holds, all of it on the disk.
+     * Starts with the directory's content, all of it flushed.
      *
      * @param real must exist
      */
@@ -53,7 +53,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
         try (Stream<Path> all = Files.walk(real)) {
             for (Path path : all.toList()) {
                 Node node = new Node(Files.isDirectory(path));
-                node.synced = node.isFolder ? new byte[0] : Files.readAllBytes(path);
+                node.synced = node.isDirectory ? new byte[0] : Files.readAllBytes(path);
                 now.put(path, node);
             }
         }
@@ -62,34 +62,34 @@ final class FaultyDisk extends FilterFileSystemProvider {
         }
     }
 
-    /** The folder, for use through this disk. */
+    /** The directory, for access through this disk. */
     Path root() {
         return wrapPath(real);
     }
 
-    /** Whether writes fail from now on. */
+    /** Sets whether writes fail. */
     void setFull(boolean isFull) {
         full = isFull;
     }
 
-    /** Whether nothing gets to the disk from now on. */
+    /** Sets whether flushes fail. */
     void setFailing(boolean isFailing) {
         failing = isFailing;
     }
 
     /**
-     * Makes what is left after a loss of power at this instant.
+     * Creates the state that a power failure at this instant might leave.
      *
      * @param target does not exist yet
      */
     synchronized void losePower(SplittableRandom random, Path target) throws IOException {
-        // Nothing of what was not synced, all of it, or something.
+        // None, all or some of the unflushed data survives.
         int odds = new int[] {0, 100, random.nextInt(100), random.nextInt(100)}[random.nextInt(4)];
         leave(real, node(real), target, odds, random);
     }
 
     private void leave(Path path, Node node, Path target, int odds, SplittableRandom random) throws IOException {
-        if (!node.isFolder) {
+        if (!node.isDirectory) {
             Files.write(
                     target, mix(node.synced, node.last == null ? Files.readAllBytes(path) : node.last, odds, random));
             return;
@@ -108,7 +108,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
         }
     }
 
-    /** What gets to the disk of a content of which a part is taken for clean. */
+    /** Returns what a flush puts on disk when part of the content counts as clean. */
     private static byte[] written(byte[] content, byte[] clean, byte[] before) {
         byte[] written = content.clone();
         for (int at = 0; at < Math.min(content.length, clean.length); at++) {
@@ -130,10 +130,10 @@ final class FaultyDisk extends FilterFileSystemProvider {
         return mixed;
     }
 
-    private Map<String, Node> namesIn(Path folder) {
+    private Map<String, Node> namesIn(Path directory) {
         Map<String, Node> names = new HashMap<>();
         now.forEach((path, node) -> {
-            if (folder.equals(path.getParent())) {
+            if (directory.equals(path.getParent())) {
                 names.put(String.valueOf(path.getFileName()), node);
             }
         });
@@ -152,7 +152,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
     public synchronized FileChannel newFileChannel(
             Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         Path file = toDelegate(path);
-        // What is written is read again when it is brought to the disk.
+        // A flush reads back what was written.
         Set<OpenOption> readable = new HashSet<>(options);
         readable.add(StandardOpenOption.READ);
         FileChannel channel = FileChannel.open(file, readable, attributes);
@@ -186,7 +186,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
         if (node == null) {
             throw new NoSuchFileException(file.toString());
         }
-        byte[] last = node.isFolder ? new byte[0] : Files.readAllBytes(file);
+        byte[] last = node.isDirectory ? new byte[0] : Files.readAllBytes(file);
         super.delete(path);
         node.last = last;
         now.remove(file);
@@ -194,11 +194,11 @@ final class FaultyDisk extends FilterFileSystemProvider {
 
     @Override
     public synchronized boolean deleteIfExists(Path path) throws IOException {
-        boolean isThere = now.containsKey(toDelegate(path));
-        if (isThere) {
+        boolean exists = now.containsKey(toDelegate(path));
+        if (exists) {
             delete(path);
         }
-        return isThere;
+        return exists;
     }
 
     @Override
@@ -211,24 +211,24 @@ final class FaultyDisk extends FilterFileSystemProvider {
         }
     }
 
-    /** A file or folder, whatever its name. */
+    /** A file or directory, independent of its name. */
     private static final class Node {
-        private final boolean isFolder;
+        private final boolean isDirectory;
 
-        /** Content when it was last brought to the disk. */
+        /** The content at the last flush. */
         private byte[] synced = new byte[0];
 
-        /** What a folder held when it was last brought to the disk. */
+        /** A directory's entries at the last flush. */
         private Map<String, Node> names = Map.of();
 
-        /** Content that is taken for clean since a sync failed; null when none did. */
+        /** The content that counts as clean since a failed flush; null if none failed. */
         private byte @Nullable [] clean;
 
-        /** Content when it was deleted; null while it is there. */
+        /** The content at deletion; null while the file exists. */
         private byte @Nullable [] last;
 
-        Node(boolean isFolder) {
-            this.isFolder = isFolder;
+        Node(boolean isDirectory) {
+            this.isDirectory = isDirectory;
         }
     }
 
@@ -245,7 +245,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
         @Override
         public void force(boolean metaData) throws IOException {
             synchronized (FaultyDisk.this) {
-                if (node.isFolder) {
+                if (node.isDirectory) {
                     node.names = namesIn(file);
                 } else if (node.last == null) {
                     byte[] content = new byte[(int) delegate.size()];
@@ -272,7 +272,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
         public int write(ByteBuffer bytes, long position) throws IOException {
             synchronized (FaultyDisk.this) {
                 if (full && bytes.remaining() > 1) {
-                    // Some of it still finds room.
+                    // Part of the data still fits.
                     super.write(bytes.slice(bytes.position(), bytes.remaining() / 2), position);
                 }
                 refuseWhenFull();
@@ -280,7 +280,7 @@ final class FaultyDisk extends FilterFileSystemProvider {
                 for (long at = position;
                         clean != null && at < Math.min(clean.length, position + bytes.remaining());
                         at++) {
-                    // Whatever it is: it is something else than what was thought to be there.
+                    // Any value that differs from the written one makes the byte dirty again.
                     clean[(int) at] = (byte) ~bytes.get(bytes.position() + (int) (at - position));
                 }
                 return super.write(bytes, position);

@@ -11,28 +11,28 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FileDeleterTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void noMoreThanAStepIsFreedAtOnce() throws Exception {
-        FileDeleter remains = new FileDeleter();
+        FileDeleter deleter = new FileDeleter();
         for (String name : new String[] {"a", "b"}) {
             try (RandomAccessFile file =
-                    new RandomAccessFile(folder.resolve(name).toFile(), "rw")) {
+                    new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
                 file.setLength(2 * FileDeleter.STEP_BYTES + 1);
             }
-            remains.add(folder.resolve(name));
+            deleter.add(directory.resolve(name));
         }
-        assertThat(remains.reclaim()).isFalse();
-        assertThat(folder.resolve("a")).hasSize(FileDeleter.STEP_BYTES + 1);
-        assertThat(remains.reclaim()).isFalse();
-        assertThat(folder.resolve("a")).hasSize(1);
-        assertThat(remains.reclaim()).isTrue();
-        assertThat(folder.resolve("a")).doesNotExist();
-        assertThat(folder.resolve("b")).hasSize(2 * FileDeleter.STEP_BYTES + 1);
-        Files.delete(folder.resolve("b"));
-        assertThat(remains.reclaim()).isTrue();
-        assertThat(remains.reclaim()).isFalse();
-        assertThat(folder).isEmptyDirectory();
+        assertThat(deleter.reclaim()).isFalse();
+        assertThat(directory.resolve("a")).hasSize(FileDeleter.STEP_BYTES + 1);
+        assertThat(deleter.reclaim()).isFalse();
+        assertThat(directory.resolve("a")).hasSize(1);
+        assertThat(deleter.reclaim()).isTrue();
+        assertThat(directory.resolve("a")).doesNotExist();
+        assertThat(directory.resolve("b")).hasSize(2 * FileDeleter.STEP_BYTES + 1);
+        Files.delete(directory.resolve("b"));
+        assertThat(deleter.reclaim()).isTrue();
+        assertThat(deleter.reclaim()).isFalse();
+        assertThat(directory).isEmptyDirectory();
     }
 }

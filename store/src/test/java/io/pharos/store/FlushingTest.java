@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the log is brought to the disk, and how often. */
+/** Tests when and how often the log is flushed. */
 class FlushingTest {
     private final ManualClock clock = new ManualClock();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** A log with its writer, and nothing that works by itself. */
+    /** A log with its writer, without background tasks. */
     private final class Log implements AutoCloseable {
         private final StoreSettings settings;
         private final StoreLoader.Opened opened;
@@ -54,8 +54,8 @@ class FlushingTest {
     }
 
     @Test
-    void aLittleWaitsForItsTimeAndMuchGoesAtTheNextLook() throws Exception {
-        try (Log log = new Log(folder, false)) {
+    void smallWriteWaitsForTheThoroughFlushAndLargeOneDoesNot() throws Exception {
+        try (Log log = new Log(directory, false)) {
             LogFlusher flusher = new LogFlusher(log.opened.log(), log.settings, clock, log.writer);
             log.append("little").join();
             clock.advance(log.settings.flushThorough().minusMillis(1));
@@ -72,8 +72,8 @@ class FlushingTest {
     }
 
     @Test
-    void allThatComeWhileTheDiskIsBusyGoToItTogether() throws Exception {
-        HangingDisk disk = new HangingDisk(folder);
+    void appendsDuringAFlushAreFlushedTogether() throws Exception {
+        HangingDisk disk = new HangingDisk(directory);
         try (Log log = new Log(disk.root(), true)) {
             GroupCommit commit = new GroupCommit(log.writer, log.opened.log());
             commit.start();

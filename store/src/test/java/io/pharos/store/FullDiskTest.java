@@ -27,21 +27,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk that takes nothing more: nothing acknowledged is lost, and storing goes on by itself. */
+/** Tests a full disk: nothing acknowledged is lost, and writes resume automatically. */
 class FullDiskTest {
     private static final int DISK_KIB = 1_024;
     private static final int BALLAST = 256 * 1024;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @TempDir
     private Path elsewhere;
 
-    private final DeedLedger ledger = new DeedLedger();
+    private final AckLedger ledger = new AckLedger();
     private long number;
 
-    /** Stores messages until one is refused; gives the refusal. */
+    /** Stores messages until one is rejected, and returns the exception. */
     private StoreRefused fill(MessageStore store) throws InterruptedException {
         while (true) {
             try {
@@ -55,7 +55,7 @@ class FullDiskTest {
     private void store(MessageStore store) throws InterruptedException {
         try {
             long now = number++;
-            Appended appended = store.append(Deed.message(now), true).get();
+            Appended appended = store.append(NumberedMessage.message(now), true).get();
             if (appended.durable()) {
                 ledger.acknowledged(now, appended.queueOffset());
             }
@@ -64,19 +64,19 @@ class FullDiskTest {
         }
     }
 
-    private void goOnAndCheck(MessageStore store) throws IOException {
+    private void resumeAndCheck(MessageStore store) throws IOException {
         await().ignoreExceptions().until(() -> {
             store(store);
             return true;
         });
-        ledger.checkPromises(store);
+        ledger.checkAcknowledged(store);
         ledger.checkKeys(store);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDiskThatRefusesWritesIsAskedAgain(boolean sync) throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void writesResumeAfterAFullDisk(boolean sync) throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         StoreSettings settings = StoreRig.settings(disk.root()).withSyncFlush(sync);
         try (MessageStore store = StoreRig.open(settings)) {
             for (int i = 0; i < 100; i++) {
@@ -87,19 +87,19 @@ class FullDiskTest {
                 StoreRefused refused = fill(store);
                 assertThat(refused.reason()).isEqualTo(StoreRefused.Reason.UNAVAILABLE);
                 assertThat(refused).hasMessageContaining("No space left").hasMessageContaining("resume automatically");
-                ledger.checkPromises(store);
+                ledger.checkAcknowledged(store);
                 disk.setFull(false);
-                goOnAndCheck(store);
+                resumeAndCheck(store);
             }
         }
         try (MessageStore store = StoreRig.open(settings)) {
-            ledger.checkPromises(store);
+            ledger.checkAcknowledged(store);
         }
     }
 
     @Test
-    void aSegmentIsClosedOnlyWhereTheDiskHasRoomForThat() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void segmentIsClosedOnlyIfTheDiskHasSpaceForTheMarker() throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         StoreSettings settings = StoreRig.settings(disk.root());
         Message large = StoreRig.message("T", 0, "x".repeat(StoreRig.SEGMENT / 2));
         try (MessageStore store = StoreRig.open(settings)) {
@@ -117,13 +117,13 @@ class FullDiskTest {
 
     @Test
     void theWrittenPartOfARefusedBatchIsNotRecovered() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+        FaultyDisk disk = new FaultyDisk(directory);
         try (MessageStore store = StoreRig.open(StoreRig.settings(disk.root()))) {
             store.append(StoreRig.message("T", 0, "accepted"), true).get();
             List<Message> batch = Collections.nCopies(30, StoreRig.message("T", 0, "x".repeat(1_000)));
             disk.setFull(true);
             assertThatThrownBy(() -> store.appendAll(batch, true)).hasMessageContaining("No space left");
-            StoreRig.copy(folder, elsewhere.resolve("killed"));
+            StoreRig.copy(directory, elsewhere.resolve("killed"));
             disk.setFull(false);
         }
         try (MessageStore killed = StoreRig.open(StoreRig.settings(elsewhere.resolve("killed")))) {
@@ -132,12 +132,13 @@ class FullDiskTest {
     }
 
     @Test
-    void whoDoesNotWaitForTheDiskHearsNothingBeforeTheSystemHasTheMessage() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void appendWithoutWaitIsNotAcknowledgedBeforeItIsWritten() throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         try (MessageStore store = StoreRig.open(StoreRig.settings(disk.root()).withSyncFlush(true))) {
-            store.append(Deed.message(0), false).get();
+            store.append(NumberedMessage.message(0), false).get();
             disk.setFull(true);
-            assertThatThrownBy(() -> store.append(Deed.message(1), false).get())
+            assertThatThrownBy(() ->
+                            store.append(NumberedMessage.message(1), false).get())
                     .hasCauseInstanceOf(StoreRefused.class)
                     .hasMessageContaining("No space left");
         }
@@ -145,43 +146,43 @@ class FullDiskTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStoreThatStopsOnAFullDiskLetsGoOfItsFolder(boolean sync) throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void shutdownOnAFullDiskReleasesTheDirectory(boolean sync) throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         StoreSettings settings = StoreRig.settings(disk.root()).withSyncFlush(sync);
         MessageStore full = StoreRig.open(settings);
         for (int i = 0; i < 100; i++) {
             store(full);
         }
-        KeyQuery tag = new KeyQuery(Deed.TOPIC, "tag", true, 1, 0, Long.MAX_VALUE);
+        KeyQuery tag = new KeyQuery(NumberedMessage.TOPIC, "tag", true, 1, 0, Long.MAX_VALUE);
         assertThat(full.find(tag).messages()).as("there is an index to end").isNotEmpty();
         disk.setFull(true);
         full.close();
         disk.setFull(false);
         try (MessageStore store = StoreRig.open(settings)) {
-            ledger.checkPromises(store);
+            ledger.checkAcknowledged(store);
         }
     }
 
-    /** Lets nothing get to the disk until the store says so. */
+    /** Fails all flushes until the store rejects messages. */
     private void failToSync(FaultyDisk disk, MessageStore store) throws InterruptedException {
         store(store);
         disk.setFailing(true);
         assertThat(fill(store)).hasMessageContaining("Input/output error").hasMessageContaining("resume automatically");
         await().untilAsserted(() -> assertThat(store.refusal())
-                .hasValueSatisfying(why -> assertThat(why).hasMessageContaining("Input/output error")));
+                .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("Input/output error")));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatADiskFailedToSyncIsWrittenAgain(boolean sync) throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void dataOfAFailedFlushIsRewritten(boolean sync) throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         Path left = elsewhere.resolve("left");
         try (MessageStore store = StoreRig.open(StoreRig.settings(disk.root()).withSyncFlush(sync))) {
             for (int round = 0; round < 2; round++) {
                 failToSync(disk, store);
                 assertThat(store.checkpoint()).isFalse();
                 disk.setFailing(false);
-                goOnAndCheck(store);
+                resumeAndCheck(store);
                 assertThat(store.refusal()).isEmpty();
             }
             assertThat(store.checkpoint()).isTrue();
@@ -189,18 +190,18 @@ class FullDiskTest {
         }
         try (MessageStore store = StoreRig.open(StoreRig.settings(left))) {
             assertThat(store.recordsRead()).isZero();
-            ledger.checkPromises(store);
+            ledger.checkAcknowledged(store);
             ledger.checkKeys(store);
         }
     }
 
     @Test
-    void whatTheSystemLostWithAFailedSyncIsSaidAndEndsWriting() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void dataLostInAFailedFlushIsReportedAndStopsWrites() throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         StoreSettings settings = StoreRig.settings(disk.root());
         try (MessageStore store = StoreRig.open(settings)) {
             failToSync(disk, store);
-            Path first = folder.resolve("commitlog").resolve(Segment.name(0));
+            Path first = directory.resolve("commitlog").resolve(Segment.name(0));
             try (FileChannel channel = FileChannel.open(first, StandardOpenOption.WRITE)) {
                 channel.write(ByteBuffer.allocate(4), 100);
             }
@@ -211,7 +212,8 @@ class FullDiskTest {
         }
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("corrupt from offset 0"));
-            assertThat(store.append(Deed.message(number), true).get().durable()).isTrue();
+            assertThat(store.append(NumberedMessage.message(number), true).get().durable())
+                    .isTrue();
         }
     }
 
@@ -219,13 +221,14 @@ class FullDiskTest {
     @ValueSource(booleans = {false, true})
     @Tag(Tags.INTEGRATION)
     void aRealDiskThatFillsUpLosesNothing(boolean sync) throws Exception {
-        boolean isMounted = run("mount", "-t", "tmpfs", "-o", "size=" + DISK_KIB + "k", "tmpfs", folder.toString());
+        boolean isMounted = run("mount", "-t", "tmpfs", "-o", "size=" + DISK_KIB + "k", "tmpfs", directory.toString());
         Prerequisites.require(isMounted, "a real disk that fills up", "no mount is allowed");
         try {
-            Path ballast = folder.resolve("ballast");
+            Path ballast = directory.resolve("ballast");
             Files.write(ballast, new byte[BALLAST]);
-            StoreSettings settings = StoreRig.settings(folder.resolve("store")).withSyncFlush(sync);
-            // How full the disk is does not matter here: it is what a store hits that does not look.
+            StoreSettings settings =
+                    StoreRig.settings(directory.resolve("store")).withSyncFlush(sync);
+            // The reported usage is ignored here, so that the store runs into the full disk.
             try (MessageStore store = MessageStore.open(
                     settings,
                     RetentionSettings.DEFAULT,
@@ -235,16 +238,16 @@ class FullDiskTest {
                     (topic, queue, next) -> {},
                     path -> new DiskSpace.Use(0, 1))) {
                 assertThat(fill(store)).hasMessageContaining("No space left");
-                ledger.checkPromises(store);
+                ledger.checkAcknowledged(store);
                 assertThatThrownBy(() -> store(store)).isInstanceOf(StoreRefused.class);
                 Files.delete(ballast);
-                goOnAndCheck(store);
+                resumeAndCheck(store);
             }
             try (MessageStore store = StoreRig.open(settings)) {
-                ledger.checkPromises(store);
+                ledger.checkAcknowledged(store);
             }
         } finally {
-            assertThat(run("umount", "-l", folder.toString())).isTrue();
+            assertThat(run("umount", "-l", directory.toString())).isTrue();
         }
     }
 

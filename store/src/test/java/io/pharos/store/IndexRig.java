@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A log with a key index and nothing that runs by itself: whoever holds it says when what happens. */
+/** A log with a key index and without background tasks, so that the test controls the order of events. */
 final class IndexRig {
     /** Files that a few dozen keys fill. */
     static final KeyIndexSettings SMALL = new KeyIndexSettings(true, 7, 40);
@@ -31,8 +31,8 @@ final class IndexRig {
     private Checkpoints checkpoints;
     private long checkpointed;
 
-    IndexRig(Path folder, KeyIndexSettings index) throws IOException {
-        settings = StoreRig.settings(folder).withKeyIndex(index);
+    IndexRig(Path directory, KeyIndexSettings index) throws IOException {
+        settings = StoreRig.settings(directory).withKeyIndex(index);
         open(false);
     }
 
@@ -43,7 +43,7 @@ final class IndexRig {
         checkpoints = new Checkpoints(settings, opened, writer, flusher, clock);
     }
 
-    /** Stores a message; gives its offset in the log. */
+    /** Stores a message and returns its log offset. */
     long append(String topic, String uniqueKey, String keys, String tag) {
         StringBuilder properties = new StringBuilder();
         MessageProperties.append(properties, MessageProperties.UNIQUE_KEY, uniqueKey);
@@ -59,7 +59,7 @@ final class IndexRig {
         return writer.append(records, false).join().physicalOffset(0);
     }
 
-    /** Lets the index follow the log, and fill what it lacks. */
+    /** Lets the index catch up with the log and fill its gaps. */
     void work() {
         for (int i = 0; i < files().size() + 2; i++) {
             opened.keys().work();
@@ -93,37 +93,37 @@ final class IndexRig {
                 .toList();
     }
 
-    /** Ends as a broker does that is told to, does something to the files, and begins again. */
-    void restart(Meanwhile meanwhile) throws IOException {
+    /** Shuts down cleanly, applies a change to the files, and starts again. */
+    void restart(FileChange change) throws IOException {
         opened.keys().close();
-        if (!checkpoints.makeWhole(Duration.ofMinutes(1))) {
+        if (!checkpoints.makeComplete(Duration.ofMinutes(1))) {
             throw new AssertionError("not closed cleanly");
         }
         checkpointed = opened.log().end();
-        letGo();
-        meanwhile.happens(files());
+        closeFiles();
+        change.apply(files());
         open(false);
     }
 
-    /** Ends as a broker does that is killed, does something to the files, and begins again. */
-    void crash(Meanwhile meanwhile) throws IOException {
-        letGo();
-        meanwhile.happens(files());
+    /** Stops as if killed, applies a change to the files, and starts again. */
+    void crash(FileChange change) throws IOException {
+        closeFiles();
+        change.apply(files());
         open(true);
     }
 
-    private void letGo() throws IOException {
+    private void closeFiles() throws IOException {
         opened.queues().close();
         opened.log().close();
     }
 
-    /** What happens to the files of the index while nobody uses them. */
+    /** A change to the index files while the store is stopped. */
     @FunctionalInterface
-    interface Meanwhile {
-        void happens(List<Path> files) throws IOException;
+    interface FileChange {
+        void apply(List<Path> files) throws IOException;
     }
 
-    /** Makes the log end with a message's first bytes, as a loss of power may. */
+    /** Makes the log end with a message's first bytes, as a power failure may. */
     void tearLog(long offset) throws IOException {
         Path segment = settings.commitLog().resolve(Segment.name(offset - offset % StoreRig.SEGMENT));
         zero(segment, offset % StoreRig.SEGMENT + 50);
@@ -134,7 +134,7 @@ final class IndexRig {
         }
     }
 
-    /** Makes zeros of all that a file has from a place on. */
+    /** Zeroes a file from a position on. */
     static void zero(Path file, long from) throws IOException {
         long size = Files.size(file);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -145,7 +145,7 @@ final class IndexRig {
 
     /** The index files by name. */
     List<Path> files() {
-        try (Stream<Path> all = Files.list(settings.indexFolder())) {
+        try (Stream<Path> all = Files.list(settings.indexDirectory())) {
             return all.sorted().toList();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

@@ -24,17 +24,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thread that is interrupted while it reads a segment disturbs nobody else who uses it. */
+/** A thread that is interrupted while it reads a segment does not disturb the segment's other users. */
 class InterruptedReaderTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Disk disk = new Disk();
     private Segment segment;
 
     @BeforeEach
     void open() throws IOException {
-        segment = Segment.open(disk.wrapPath(folder), 0, StoreRig.SEGMENT);
+        segment = Segment.open(disk.wrapPath(directory), 0, StoreRig.SEGMENT);
         segment.write(ByteBuffer.wrap(new byte[] {7}), 3);
     }
 
@@ -65,7 +65,7 @@ class InterruptedReaderTest {
     }
 
     @Test
-    void othersWriteAndBringToTheDisk() throws IOException {
+    void othersWriteAndFlush() throws IOException {
         disk.meanwhile = this::interruptAReader;
         segment.sync();
         disk.meanwhile = this::interruptAReader;
@@ -74,14 +74,14 @@ class InterruptedReaderTest {
     }
 
     @Test
-    void theFileOfReadersIsOpenBeforeItLosesItsName() throws IOException {
+    void readChannelIsOpenBeforeTheFileIsUnlinked() throws IOException {
         Files.delete(segment.file());
         ByteBuffer one = ByteBuffer.allocate(1);
         assertThat(segment.read(one, 3)).isTrue();
         assertThat(one.get(0)).isEqualTo((byte) 7);
     }
 
-    /** Lets something happen while the disk has something to do, once. A channel is closed as the system's is. */
+    /** Runs an action once during a disk operation. An interrupt closes a channel, as it does a real one. */
     private static final class Disk extends FilterFileSystemProvider {
         private Runnable meanwhile = () -> {};
 

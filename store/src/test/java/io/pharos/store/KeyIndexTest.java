@@ -32,9 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.SCALED)
 class KeyIndexTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** What a message was stored with, and where. */
+    /** The keys and the position of a stored message. */
     private record Stored(long offset, long millis, String topic, String unique, List<String> keys, String tag) {
         boolean matches(KeyQuery query) {
             boolean named =
@@ -44,8 +44,8 @@ class KeyIndexTest {
     }
 
     @Test
-    void aFileThatFoundNoRoomIsCreatedLater() throws IOException {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void fileCreationIsRetriedAfterAFullDisk() throws IOException {
+        FaultyDisk disk = new FaultyDisk(directory);
         Path file = disk.root().resolve("20260101000000000");
         disk.setFull(true);
         assertThatThrownBy(() -> IndexFile.create(file, IndexRig.SMALL.layout(), 0, 0))
@@ -55,23 +55,23 @@ class KeyIndexTest {
                 .isTrue();
     }
 
-    /** Anything that may happen to a store, in any order, against a list of what was stored. */
+    /** Runs random events in random order, and compares the results with a list of the stored messages. */
     @Property(tries = 10, shrinking = ShrinkingMode.OFF)
-    void everyMessageIsFoundWhateverHappened(@ForAll long seed) throws IOException {
+    void everyMessageIsFoundAfterRandomFailures(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
-        Path place = Files.createTempDirectory("key-index");
-        IndexRig rig = new IndexRig(place, new KeyIndexSettings(true, 1 + random.nextInt(9), 6 + random.nextInt(40)));
+        Path root = Files.createTempDirectory("key-index");
+        IndexRig rig = new IndexRig(root, new KeyIndexSettings(true, 1 + random.nextInt(9), 6 + random.nextInt(40)));
         List<Stored> stored = new ArrayList<>();
         for (int step = 0; step < Soak.count(20, 60); step++) {
             for (int i = random.nextInt(20); i > 0; i--) {
                 stored.add(append(rig, random));
             }
-            happen(rig, random, stored);
+            randomEvent(rig, random, stored);
             for (int i = 0; i < 5; i++) {
                 check(rig, random, stored);
             }
         }
-        try (Stream<Path> all = Files.walk(place)) {
+        try (Stream<Path> all = Files.walk(root)) {
             for (Path file : all.sorted((a, b) -> b.compareTo(a)).toList()) {
                 FileOps.system().delete(file);
             }
@@ -90,13 +90,13 @@ class KeyIndexTest {
         return new Stored(offset, rig.clock.wallMillis(), topic, unique, keys, tag);
     }
 
-    private static void happen(IndexRig rig, Random random, List<Stored> stored) throws IOException {
+    private static void randomEvent(IndexRig rig, Random random, List<Stored> stored) throws IOException {
         switch (random.nextInt(8)) {
             case 0 -> rig.checkpoint();
             case 1 -> rig.restart(files -> {});
-            case 2 -> rig.restart(files -> damage(files, random));
+            case 2 -> rig.restart(files -> markCorrupt(files, random));
             case 3 -> rig.crash(files -> {});
-            case 4 -> rig.crash(files -> damage(files, random));
+            case 4 -> rig.crash(files -> markCorrupt(files, random));
             case 5 ->
                 rig.crash(files -> {
                     int kept = (int) stored.stream()
@@ -113,7 +113,7 @@ class KeyIndexTest {
         rig.work();
     }
 
-    private static void damage(List<Path> files, Random random) throws IOException {
+    private static void markCorrupt(List<Path> files, Random random) throws IOException {
         if (files.isEmpty()) {
             return;
         }
@@ -150,8 +150,8 @@ class KeyIndexTest {
     }
 
     @Test
-    void keysThatShareAHashEndASearchWhenTheyAreTooMany() throws IOException {
-        IndexRig rig = new IndexRig(folder, new KeyIndexSettings(true, 100, 50_000));
+    void tooManyHashCollisionsEndASearch() throws IOException {
+        IndexRig rig = new IndexRig(directory, new KeyIndexSettings(true, 100, 50_000));
         long wanted = rig.append("T", "Aa", "", "tag");
         for (int i = 0; i < 9_999; i++) {
             long unused = rig.append("T", "BB", "", "tag");
@@ -164,7 +164,7 @@ class KeyIndexTest {
 
     @Test
     void keysAreAddedWhileASearchReadsMessages() throws IOException {
-        IndexRig rig = new IndexRig(folder, IndexRig.SMALL);
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL);
         long first = rig.append("T", "U", "", "tag");
         KeyQuery query = KeyQuery.of("T", "U", 1);
         List<Long> visited = new ArrayList<>();
@@ -179,8 +179,8 @@ class KeyIndexTest {
     }
 
     @Test
-    void aLostFileIsReportedAndBuiltAgain() throws IOException {
-        IndexRig rig = new IndexRig(folder, IndexRig.SMALL);
+    void lostFileIsReportedAndRebuilt() throws IOException {
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL);
         for (int i = 0; i < 100; i++) {
             long unused = rig.append("T", "U" + i, "K", "tag");
         }
@@ -198,8 +198,8 @@ class KeyIndexTest {
     }
 
     @Test
-    void filesOfOldMessagesGo() throws IOException {
-        IndexRig rig = new IndexRig(folder, IndexRig.SMALL);
+    void filesOfDeletedMessagesAreRemoved() throws IOException {
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL);
         long middle = 0;
         for (int i = 0; i < 100; i++) {
             long offset = rig.append("T", "U" + i, "K", "tag");
@@ -207,13 +207,13 @@ class KeyIndexTest {
         }
         rig.work();
         int before = rig.files().size();
-        List<Path> taken = new ArrayList<>();
-        LongFunction<Path> places = number -> {
-            taken.add(folder.resolve("deleted-" + number));
-            return taken.get(taken.size() - 1);
+        List<Path> removed = new ArrayList<>();
+        LongFunction<Path> targets = number -> {
+            removed.add(directory.resolve("deleted-" + number));
+            return removed.get(removed.size() - 1);
         };
-        rig.index().takeBefore(middle, places, new FileDeleter());
-        assertThat(taken)
+        rig.index().removeBefore(middle, targets, new FileDeleter());
+        assertThat(removed)
                 .hasSize(before - rig.files().size())
                 .allSatisfy(file -> assertThat(file)
                         .as("its space is given back later")
@@ -223,26 +223,26 @@ class KeyIndexTest {
                 .hasSizeBetween(50, 62)
                 .last()
                 .isNotEqualTo(middle);
-        rig.index().takeBefore(Long.MAX_VALUE, places, new FileDeleter());
+        rig.index().removeBefore(Long.MAX_VALUE, targets, new FileDeleter());
         assertThat(rig.files()).as("the last one stays").hasSize(1);
     }
 
     @Test
-    void whatIsNotIndexedIsIndexedWhenThatIsWanted() throws IOException {
-        IndexRig rig = new IndexRig(folder, IndexRig.SMALL.disabled());
+    void messagesAreIndexedOnceTheIndexIsEnabled() throws IOException {
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL.disabled());
         long first = rig.append("T", "U", "K", "tag");
         assertThat(rig.find(KeyQuery.of("T", "K", 10))).isEmpty();
         assertThat(rig.files()).isEmpty();
         rig.restart(files -> {});
-        IndexRig again = new IndexRig(folder, IndexRig.SMALL);
+        IndexRig again = new IndexRig(directory, IndexRig.SMALL);
         assertThat(again.find(KeyQuery.of("T", "K", 10))).containsExactly(first);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFileThatTheDiskCannotReadIsBuiltAgain(boolean beginIsReadable) throws IOException {
-        WornDisk disk = new WornDisk("index");
-        IndexRig rig = new IndexRig(disk.wrapPath(folder), new KeyIndexSettings(true, 100, 500));
+    void unreadableFileIsRebuilt(boolean beginIsReadable) throws IOException {
+        BadBlockDisk disk = new BadBlockDisk("index");
+        IndexRig rig = new IndexRig(disk.wrapPath(directory), new KeyIndexSettings(true, 100, 500));
         for (int i = 0; i < 150; i++) {
             long unused = rig.append("T", "U" + i, "K", "tag");
         }
@@ -267,8 +267,8 @@ class KeyIndexTest {
     }
 
     @Test
-    void whatAFailedTryHasLeftIsNoHindrance() throws IOException {
-        IndexRig rig = new IndexRig(folder, IndexRig.SMALL);
+    void leftoverOfAFailedAttemptIsReplaced() throws IOException {
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL);
         long first = rig.append("T", "U", "K", "tag");
         rig.work();
         String name = String.valueOf(rig.files().get(0).getFileName());
@@ -279,8 +279,8 @@ class KeyIndexTest {
         assertThat(rig.find(KeyQuery.of("T", "K", 10)))
                 .as("nothing can be written")
                 .isEmpty();
-        Files.delete(folder.resolve("index").resolve(name));
-        Files.write(folder.resolve("index").resolve(name), new byte[3]);
+        Files.delete(directory.resolve("index").resolve(name));
+        Files.write(directory.resolve("index").resolve(name), new byte[3]);
         assertThat(rig.find(KeyQuery.of("T", "K", 10))).containsExactly(first);
         assertThat(rig.files()).hasSize(1);
     }

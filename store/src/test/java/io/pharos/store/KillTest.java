@@ -24,47 +24,48 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Kills a process that stores messages, again and again, and looks at what it leaves behind. */
+/** Repeatedly kills a process that stores messages, and checks what it leaves. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class KillTest {
     private static final Logger LOG = LoggerFactory.getLogger(KillTest.class);
     private static final int KILLS = Soak.count(12, 300);
-    private static final int MOST_LIFE_MILLIS = 300;
+    private static final int MAX_RUN_MILLIS = 300;
 
-    /** What opening a folder takes, about. */
-    private static final int MOST_START_MILLIS = 50;
+    /** About the time that opening a store takes. */
+    private static final int MAX_STARTUP_MILLIS = 50;
 
-    private static final long NUMBERS_PER_LIFE = 1_000_000_000L;
+    private static final long NUMBERS_PER_RUN = 1_000_000_000L;
 
-    /** A folder grows with each life, and with it the time to read it all. */
-    private static final int LIVES_PER_FOLDER = 25;
+    /** A directory grows with each run, and so does the time to read it. */
+    private static final int RUNS_PER_DIRECTORY = 25;
 
     @TempDir
     private Path root;
 
     @Test
-    void whatWasAcknowledgedOutlivesKillsAtAnyInstant() throws Exception {
+    void acknowledgedMessagesSurviveKillsAtAnyInstant() throws Exception {
         long seed = Soak.seed();
         SplittableRandom random = new SplittableRandom(seed);
         int acknowledged = 0;
-        DeedLedger ledger = new DeedLedger();
-        for (int life = 0; life < KILLS; life++) {
-            if (life % LIVES_PER_FOLDER == 0) {
+        AckLedger ledger = new AckLedger();
+        for (int run = 0; run < KILLS; run++) {
+            if (run % RUNS_PER_DIRECTORY == 0) {
                 acknowledged += ledger.size();
-                ledger = new DeedLedger();
+                ledger = new AckLedger();
             }
-            Path folder = root.resolve("store-" + life / LIVES_PER_FOLDER);
-            boolean sync = life % 3 > 0;
-            liveAndDie(folder, sync, life * NUMBERS_PER_LIFE, random, ledger);
-            damage(DeedWriter.settings(folder, sync), random);
-            // Now and then one dies, or is killed while it looks for what the last one left, before anybody closes.
-            if (random.nextInt(3) > 0 || life % LIVES_PER_FOLDER == LIVES_PER_FOLDER - 1 || life == KILLS - 1) {
-                try (MessageStore store = StoreRig.open(DeedWriter.settings(folder, sync))) {
+            Path directory = root.resolve("store-" + run / RUNS_PER_DIRECTORY);
+            boolean sync = run % 3 > 0;
+            runAndKill(directory, sync, run * NUMBERS_PER_RUN, random, ledger);
+            markCorrupt(WriterProcess.settings(directory, sync), random);
+            // Sometimes the next process starts, and may be killed during recovery, without a clean shutdown in
+            // between.
+            if (random.nextInt(3) > 0 || run % RUNS_PER_DIRECTORY == RUNS_PER_DIRECTORY - 1 || run == KILLS - 1) {
+                try (MessageStore store = StoreRig.open(WriterProcess.settings(directory, sync))) {
                     ledger.check(store);
                     ledger.checkKeys(store);
                 } catch (AssertionError | IOException failure) {
-                    throw new AssertionError("after life " + life + " of seed " + seed, failure);
+                    throw new AssertionError("after life " + run + " of seed " + seed, failure);
                 }
             }
         }
@@ -73,18 +74,19 @@ class KillTest {
         assertThat(acknowledged).as("messages acknowledged").isGreaterThan(KILLS * 10);
     }
 
-    /** Takes away, now and then, what the log can replace, or leaves a segment that was only begun. */
-    private static void damage(StoreSettings settings, SplittableRandom random) throws IOException {
+    /** Sometimes deletes files that can be rebuilt from the log, or leaves a segment whose creation was interrupted. */
+    private static void markCorrupt(StoreSettings settings, SplittableRandom random) throws IOException {
         FileOps files = FileOps.system();
         switch (random.nextInt(6)) {
             case 0 -> {
-                for (Path file : files.list(settings.indexFolder())) {
+                for (Path file : files.list(settings.indexDirectory())) {
                     Files.delete(file);
                 }
-                Files.deleteIfExists(settings.indexFolder());
+                Files.deleteIfExists(settings.indexDirectory());
             }
             case 1 -> {
-                Path queue = settings.queueFolder().resolve(Deed.TOPIC).resolve("0");
+                Path queue =
+                        settings.queueDirectory().resolve(NumberedMessage.TOPIC).resolve("0");
                 Optional<Path> last = files.list(queue).stream().max(Comparator.naturalOrder());
                 if (last.isPresent()) {
                     Files.write(last.get(), new byte[0]);
@@ -93,39 +95,40 @@ class KillTest {
             case 2 -> {
                 Files.createDirectories(settings.commitLog());
                 long whole = files.list(settings.commitLog()).stream()
-                        .filter(file -> file.toFile().length() == DeedWriter.SEGMENT)
+                        .filter(file -> file.toFile().length() == WriterProcess.SEGMENT)
                         .count();
-                Files.write(settings.commitLog().resolve(Segment.name(whole * DeedWriter.SEGMENT)), new byte[0]);
+                Files.write(settings.commitLog().resolve(Segment.name(whole * WriterProcess.SEGMENT)), new byte[0]);
             }
             default -> {}
         }
     }
 
-    private static void liveAndDie(
-            Path folder, boolean sync, long firstNumber, SplittableRandom random, DeedLedger ledger) throws Exception {
+    private static void runAndKill(
+            Path directory, boolean sync, long firstNumber, SplittableRandom random, AckLedger ledger)
+            throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx256m"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), DeedWriter.class.getName()));
-        command.addAll(List.of(folder.toString(), Long.toString(firstNumber), Boolean.toString(sync)));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), WriterProcess.class.getName()));
+        command.addAll(List.of(directory.toString(), Long.toString(firstNumber), Boolean.toString(sync)));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             boolean earlyDeath = random.nextInt(10) == 0;
-            String awaited = earlyDeath ? DeedWriter.STARTING : DeedWriter.READY;
+            String awaited = earlyDeath ? WriterProcess.STARTING : WriterProcess.READY;
             String line = output.readLine();
             while (line != null && !line.equals(awaited)) {
                 line = output.readLine();
             }
             assertThat(line).as("the process began").isNotNull();
-            // The time is the machine's own: where it hits is what must not matter.
+            // This uses real time, because the instant of the kill must not matter.
             assertThat(process.waitFor(
-                            random.nextInt(earlyDeath ? MOST_START_MILLIS : MOST_LIFE_MILLIS), TimeUnit.MILLISECONDS))
+                            random.nextInt(earlyDeath ? MAX_STARTUP_MILLIS : MAX_RUN_MILLIS), TimeUnit.MILLISECONDS))
                     .as("the process ended by itself")
                     .isFalse();
-            // Not the process's own method: that one throws away what was written and not read yet.
+            // Not Process.destroyForcibly(), which discards output that has not been read yet.
             process.toHandle().destroyForcibly();
             for (line = output.readLine(); line != null; line = output.readLine()) {
                 String[] fields = line.split(" ", -1);

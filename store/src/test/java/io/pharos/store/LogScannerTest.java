@@ -19,11 +19,11 @@ class LogScannerTest {
     private static final int LONGEST = 600_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyRecordIsSeenOnceHoweverLongItIsAndHoweverFarTheLogIs() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder).withSizes(1 << 21, StoreRig.ENTRIES);
+    void everyRecordIsVisitedOnceWhateverItsSizeAndTheLogEnd() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory).withSizes(1 << 21, StoreRig.ENTRIES);
         Random random = new Random(7);
         List<Long> stored = new ArrayList<>();
         try (MessageStore store = StoreRig.open(settings)) {
@@ -36,16 +36,16 @@ class LogScannerTest {
         }
         StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         try {
-            assertThat(walked(opened.log(), stored, random)).isEqualTo(stored);
+            assertThat(scanned(opened.log(), stored, random)).isEqualTo(stored);
         } finally {
             close(opened);
         }
     }
 
     @Test
-    void aPlaceThatTheDiskCannotReadHidesNothingThatCameLater() throws Exception {
-        WornDisk disk = new WornDisk();
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+    void badBlockHidesNoLaterRecords() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         List<Long> stored = new ArrayList<>();
         try (MessageStore store = StoreRig.open(settings)) {
             for (int i = 0; i < 4; i++) {
@@ -56,15 +56,15 @@ class LogScannerTest {
         }
         StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         try {
-            LogScanner walk = LogScanner.from(opened.log(), 0);
+            LogScanner scanner = LogScanner.from(opened.log(), 0);
             List<Long> seen = new ArrayList<>();
             disk.setGone(0);
-            assertThatThrownBy(() -> walk.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset())))
+            assertThatThrownBy(() -> scanner.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset())))
                     .as("a disk that is gone for a while hides nothing at all")
                     .hasMessageContaining("Input/output error");
             disk.setBad(0);
-            walk.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset()));
-            walk.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
+            scanner.walk(stored.get(2), 9, record -> seen.add(record.physicalOffset()));
+            scanner.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
             assertThat(seen).isEqualTo(stored.subList(2, 4));
         } finally {
             close(opened);
@@ -72,9 +72,9 @@ class LogScannerTest {
     }
 
     @Test
-    void aLongRecordThatTheDiskCannotReadToItsEndIsPassedOver() throws Exception {
-        WornDisk disk = new WornDisk();
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder)).withSizes(1 << 21, StoreRig.ENTRIES);
+    void longRecordWithAnUnreadableEndIsSkipped() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory)).withSizes(1 << 21, StoreRig.ENTRIES);
         try (MessageStore store = StoreRig.open(settings)) {
             store.append(StoreRig.message("T", 0, "x".repeat(LONGEST)), true).get();
         }
@@ -83,11 +83,11 @@ class LogScannerTest {
             long within = LONGEST / 4096 * 4096;
             disk.setBad(within);
             disk.cut(settings.commitLog().resolve(Segment.name(0)), within);
-            LogScanner walk = LogScanner.from(opened.log(), 0);
+            LogScanner scanner = LogScanner.from(opened.log(), 0);
             List<Long> seen = new ArrayList<>();
-            walk.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
+            scanner.walk(opened.log().end(), 9, record -> seen.add(record.physicalOffset()));
             assertThat(seen).isEmpty();
-            assertThat(walk.at()).isEqualTo(opened.log().end());
+            assertThat(scanner.at()).isEqualTo(opened.log().end());
         } finally {
             close(opened);
         }
@@ -99,13 +99,13 @@ class LogScannerTest {
         opened.log().close();
     }
 
-    /** The log ends behind one record after the other, as it does for those who follow it. */
-    private static List<Long> walked(CommitLog log, List<Long> stored, Random random) throws IOException {
-        LogScanner walk = LogScanner.from(log, 0);
+    /** Moves the end of the scan forward in steps, as a reader that follows the log sees it. */
+    private static List<Long> scanned(CommitLog log, List<Long> stored, Random random) throws IOException {
+        LogScanner scanner = LogScanner.from(log, 0);
         List<Long> seen = new ArrayList<>();
-        for (int next = 1; walk.at() < log.end(); next += random.nextInt(20)) {
+        for (int next = 1; scanner.at() < log.end(); next += random.nextInt(20)) {
             long to = next < stored.size() ? stored.get(next) : log.end();
-            walk.walk(to, 1 + random.nextInt(30), record -> {
+            scanner.walk(to, 1 + random.nextInt(30), record -> {
                 assertThat(record.bodyIsIntact()).isTrue();
                 seen.add(record.physicalOffset());
             });

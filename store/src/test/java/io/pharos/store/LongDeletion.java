@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Measures what the deletion of whole segments does to those who store meanwhile. Run by hand. */
+/** Measures how the deletion of segments affects the latency of concurrent appends. Run manually. */
 final class LongDeletion {
     private static final int SEGMENT = 1 << 30;
     private static final int SEGMENTS = 4;
@@ -43,7 +43,7 @@ final class LongDeletion {
                 store.appendAll(batch, false).join();
             }
             while (!store.checkpoint()) {
-                say("checkpoint left something", store);
+                print("checkpoint left something", store);
             }
             measure("nothing is deleted", store);
             use.set(new DiskSpace.Use(28L * SEGMENT, 4L * SEGMENT));
@@ -61,7 +61,7 @@ final class LongDeletion {
             took[i] = System.nanoTime() - Math.max(due, began);
         }
         Arrays.sort(took);
-        say(
+        print(
                 String.format(
                         Locale.ROOT,
                         "%-22s p50 %6.0f us, p99 %6.0f us, longest %6.1f ms",
@@ -72,7 +72,7 @@ final class LongDeletion {
                 store);
     }
 
-    private static void say(String what, MessageStore store) {
+    private static void print(String what, MessageStore store) {
         System.out.println(what + "; the log begins at " + store.logStart());
     }
 }

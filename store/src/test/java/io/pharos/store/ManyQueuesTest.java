@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyQueuesTest {
     private static final Path OPEN = Path.of("/proc/self/fd");
     private static final int QUEUES = 3_000;
-    private static final int MOST_OPEN = 1_200;
+    private static final int MAX_OPEN = 1_200;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static long open() throws IOException {
         try (Stream<Path> files = Files.list(OPEN)) {
@@ -32,15 +32,15 @@ class ManyQueuesTest {
     }
 
     @Test
-    void aStartThatComesByManyQueuesKeepsFewFilesOpen() throws Exception {
+    void recoveryOfManyQueuesKeepsFewFilesOpen() throws Exception {
         assumeTrue(Files.isDirectory(OPEN), "only Linux says how many files are open");
-        StoreSettings settings = StoreRig.settings(folder);
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             for (int round = 0; round < 2; round++) {
                 for (int queue = 0; queue < QUEUES; queue++) {
                     store.append(StoreRig.message("T", queue, "x"), false).join();
                 }
-                // Written, and left for the next start to read again.
+                // Written, and left for the next startup to read again.
                 boolean isFirst = round == 0;
                 assertThat(store.checkpoint(() -> isFirst)).isTrue();
             }
@@ -50,13 +50,13 @@ class ManyQueuesTest {
         long before = open();
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.recordsRead()).isEqualTo(2 * QUEUES);
-            assertThat(open() - before).isLessThan(MOST_OPEN);
+            assertThat(open() - before).isLessThan(MAX_OPEN);
             assertThat(StoreRig.bodies(store, "T", QUEUES - 1)).hasSize(2);
         }
     }
 
     @Test
-    void aStartLooksIntoFewOfManyQueues() throws Exception {
+    void startupChecksOnlyAFewOfManyQueues() throws Exception {
         AtomicInteger opened = new AtomicInteger();
         FilterFileSystemProvider disk = new FilterFileSystemProvider("counting://", FileSystems.getDefault()) {
             @Override
@@ -68,21 +68,21 @@ class ManyQueuesTest {
                 return super.newFileChannel(path, options, attributes);
             }
         };
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         try (MessageStore store = StoreRig.open(settings)) {
             for (int queue = 0; queue < QUEUES; queue++) {
                 store.append(StoreRig.message("T", queue, "x"), false).join();
             }
-            boolean isWhole = false;
-            while (!isWhole) {
-                // A slow disk takes longer than a stop waits for.
-                isWhole = store.checkpoint();
+            boolean isComplete = false;
+            while (!isComplete) {
+                // A slow disk may take longer than one checkpoint waits.
+                isComplete = store.checkpoint();
             }
         }
         assertThat(opened).hasValueGreaterThanOrEqualTo(QUEUES);
         opened.set(0);
         try (MessageStore store = StoreRig.open(settings)) {
-            assertThat(opened).hasValueLessThan(MOST_OPEN);
+            assertThat(opened).hasValueLessThan(MAX_OPEN);
             assertThat(StoreRig.bodies(store, "T", QUEUES - 1)).hasSize(1);
         }
     }

@@ -36,12 +36,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MessageStoreTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatWasStoredIsReadAgain(boolean sync) throws Exception {
-        StoreSettings settings = StoreRig.settings(folder).withSyncFlush(sync);
+    void storedMessagesAreReadBack(boolean sync) throws Exception {
+        StoreSettings settings = StoreRig.settings(directory).withSyncFlush(sync);
         List<String> sent = new ArrayList<>();
         try (MessageStore store = StoreRig.open(settings)) {
             for (int i = 0; i < 2_000; i++) {
@@ -54,7 +54,7 @@ class MessageStoreTest {
             }
             check(store, sent);
         }
-        assertThat(folder.resolve("abort")).doesNotExist();
+        assertThat(directory.resolve("abort")).doesNotExist();
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.report()).isEmpty();
             check(store, sent);
@@ -77,8 +77,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aRecordSaysAllThatTheMessageSaid() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void recordKeepsAllFieldsOfTheMessage() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             Message sent = StoreRig.message("Größe", 4, "body");
             Appended appended = store.append(sent, true).get();
             MessageRecord record = store.recordAt(appended.physicalOffset(0)).orElseThrow();
@@ -97,7 +97,7 @@ class MessageStoreTest {
     @ValueSource(ints = {127, 128, 255})
     void aTopicMayHaveAnyLengthThatFits(int length) throws Exception {
         String topic = "t".repeat(length);
-        StoreSettings settings = StoreRig.settings(folder);
+        StoreSettings settings = StoreRig.settings(directory);
         Message sent = StoreRig.message(topic, 0, "body");
         try (MessageStore store = StoreRig.open(settings)) {
             store.appendAll(List.of(sent, sent), true).get();
@@ -118,18 +118,18 @@ class MessageStoreTest {
         }
     }
 
-    /** The next start builds queues and keys again, which must be what they were. */
+    /** The next startup rebuilds the queues and the key index, which must be the same as before. */
     private void loseAllButTheLog() throws IOException {
-        Files.delete(folder.resolve("checkpoint"));
-        Files.move(folder.resolve("consumequeue"), folder.resolve("lost"));
-        Files.move(folder.resolve("index"), folder.resolve("lost-index"));
+        Files.delete(directory.resolve("checkpoint"));
+        Files.move(directory.resolve("consumequeue"), directory.resolve("lost"));
+        Files.move(directory.resolve("index"), directory.resolve("lost-index"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1:10911", "[2001:db8::1]:10911"})
-    void hostsOfAnyKindAreStoredWhateverTheSenderSaysOfThem(String broker) throws Exception {
+    void hostsAreStoredCorrectlyWhateverTheProducersFlags(String broker) throws Exception {
         Host storeHost = Host.parse(broker);
-        StoreSettings settings = StoreSettings.in(folder, storeHost).withSizes(StoreRig.SEGMENT, StoreRig.ENTRIES);
+        StoreSettings settings = StoreSettings.in(directory, storeHost).withSizes(StoreRig.SEGMENT, StoreRig.ENTRIES);
         Host v6 = Host.parse("[2001:db8::7]:4711");
         int both = SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6;
         try (MessageStore store = StoreRig.open(settings)) {
@@ -159,14 +159,14 @@ class MessageStoreTest {
     }
 
     @Test
-    void aQueueThatCannotBeReadIsSaidToBeSoUntilItCan() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void unreadableQueueFailsUntilItIsReadable() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             store.append(StoreRig.message("T", 0, "a"), true).get();
         }
-        Path file = folder.resolve("consumequeue/T/0").resolve(Segment.name(0));
+        Path file = directory.resolve("consumequeue/T/0").resolve(Segment.name(0));
         try (MessageStore store = StoreRig.open(settings)) {
-            Path aside = Files.move(file, folder.resolve("aside"));
+            Path aside = Files.move(file, directory.resolve("aside"));
             Files.createDirectory(file);
 
             assertThat(store.hasQueue("T", 0)).isTrue();
@@ -185,7 +185,7 @@ class MessageStoreTest {
 
     @Test
     void aBatchIsStoredTogetherOrNotAtAll() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             store.append(StoreRig.message("T", 0, "x".repeat(60_000)), true).get();
             List<Message> batch = IntStream.range(0, 100)
                     .mapToObj(i -> StoreRig.message("T", 0, "b" + i))
@@ -206,8 +206,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void offsetsOutsideAreAnsweredAsTheOriginalDoes() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void offsetsOutOfRangeGetApacheRocketMqStatuses() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             assertThat(store.read("T", 0, 5, 32, 1 << 20, TagFilter.ALL).status())
                     .isEqualTo(Found.Status.NO_MATCHED_LOGIC_QUEUE);
             store.append(StoreRig.message("T", 0, "a"), true).get();
@@ -224,8 +224,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aFilterSkipsAndSaysHowFarItLooked() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void filterSkipsMessagesAndAdvancesTheNextOffset() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             for (int i = 0; i < 200; i++) {
                 store.append(StoreRig.message("T", 0, "m" + i, i % 100 == 7 ? "rare" : "often"), true)
                         .get();
@@ -243,7 +243,7 @@ class MessageStoreTest {
 
     @Test
     void countAndBytesBoundARead() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             for (int i = 0; i < 100; i++) {
                 store.append(StoreRig.message("T", 0, "x".repeat(1000)), true).get();
             }
@@ -260,7 +260,7 @@ class MessageStoreTest {
 
     @Test
     void offsetsAreFoundByTime() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             List<Long> times = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 times.add(
@@ -281,8 +281,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void whatDoesNotFitIsRefusedByName() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void messageThatDoesNotFitIsRejectedWithTheReason() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             assertRefused(store, StoreRig.message("T", 0, "x".repeat(StoreRig.SEGMENT)), "a segment of the log holds");
             assertRefused(store, StoreRig.message("x".repeat(256), 0, "a"), "its topic has 256 bytes");
             assertRefused(store, StoreRig.message("T", 0, "a", "x".repeat(32_768)), "32767 fit");
@@ -293,16 +293,16 @@ class MessageStoreTest {
         }
     }
 
-    private static void assertRefused(MessageStore store, Message message, String why) {
+    private static void assertRefused(MessageStore store, Message message, String reason) {
         assertThatThrownBy(() -> store.append(message, true))
                 .isInstanceOf(StoreRefused.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aListenerThatFailsHoldsNobodyUp(boolean sync) throws Exception {
-        StoreSettings settings = StoreRig.settings(folder).withSyncFlush(sync);
+    void failingArrivalListenerBlocksNothing(boolean sync) throws Exception {
+        StoreSettings settings = StoreRig.settings(directory).withSyncFlush(sync);
         ArrivalListener stopped = (topic, queue, next) -> {
             throw new RejectedExecutionException("stopped");
         };
@@ -318,8 +318,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aClockThatWasFarAheadForOnceIsForgotten() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void storeTimesRecoverFromAClockThatWasFarAhead() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         ManualClock clock = new ManualClock();
         long now = clock.wallMillis();
         long[] clocks = {now + 28_800_000, now, now - 500, now, now + 1};
@@ -337,20 +337,20 @@ class MessageStoreTest {
                 .as("it goes back by hours, not by moments")
                 .containsExactly(clocks[0], now, now, now, now + 1);
 
-        // Behind damage, too, times are compared with what was stored last.
+        // After corruption, too, store times are compared with that of the previous record.
         try (FileChannel log =
                 FileChannel.open(settings.commitLog().resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
             log.write(ByteBuffer.allocate(4), stored.get(2).physicalOffset(0) + 90);
         }
-        Files.delete(folder.resolve("checkpoint"));
+        Files.delete(directory.resolve("checkpoint"));
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(StoreRig.bodies(store, "T", 0)).hasSize(4).endsWith("at " + (now + 1));
         }
     }
 
     @Test
-    void aBodyThatTheDiskHasChangedIsNotGivenOutButCounted() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void corruptBodyIsSkippedAndCounted() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         long second;
         try (MessageStore store = StoreRig.open(settings)) {
             store.append(StoreRig.message("T", 0, "first"), true).get();
@@ -360,7 +360,7 @@ class MessageStoreTest {
         }
         try (FileChannel log =
                 FileChannel.open(settings.commitLog().resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
-            // Behind what a record has before its body.
+            // The first byte of the body.
             log.write(ByteBuffer.wrap(new byte[] {'S'}), second + 88);
         }
         try (MessageStore store = StoreRig.open(settings)) {
@@ -372,9 +372,9 @@ class MessageStoreTest {
     }
 
     @Test
-    void aPlaceThatTheDiskCannotReadCostsItsMessageAndADiskThatIsGoneNone() throws Exception {
-        WornDisk disk = new WornDisk();
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+    void badBlockLosesItsMessageButAFailedDiskLosesNone() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         List<String> bodies = Stream.of("a", "b", "c", "d")
                 .map(letter -> letter.repeat(10_000))
                 .toList();
@@ -402,9 +402,9 @@ class MessageStoreTest {
     }
 
     @Test
-    void aQueueWhoseLastMessageTheDiskCannotReadGoesOn() throws Exception {
-        WornDisk disk = new WornDisk();
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+    void queueWithAnUnreadableLastMessageAcceptsAppends() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         List<String> bodies = new ArrayList<>(List.of("a".repeat(5_000), "b".repeat(5_000), "c".repeat(5_000)));
         long last = -1;
         try (MessageStore store = StoreRig.open(settings)) {
@@ -426,8 +426,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aMessageWhoseBodyTheDiskHasChangedIsFoundInNoWay() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void messageWithACorruptBodyIsNotFoundByOffsetOrKey() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         KeyQuery query = new KeyQuery("T", "tag", true, 10, 0, Long.MAX_VALUE);
         List<Long> stored = new ArrayList<>();
         try (MessageStore store = StoreRig.open(settings)) {
@@ -451,9 +451,9 @@ class MessageStoreTest {
     }
 
     @Test
-    void whoMustNotWaitReadsNoEntriesOfAnEarlierRun() throws Exception {
-        WornDisk disk = new WornDisk("consumequeue");
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+    void nonBlockingReadSkipsEntriesOfAnEarlierRun() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk("consumequeue");
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         try (MessageStore store = StoreRig.open(settings)) {
             store.append(StoreRig.message("T", 0, "old"), true).get();
         }
@@ -470,8 +470,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aReadFromTheDiskGivesFewMessagesAndFewBytes() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void readFromDiskHasLowerLimits() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store =
                 MessageStore.open(settings, ReadLimits.DEFAULT, 0, Clock.system(), (topic, queue, next) -> {})) {
             for (int i = 0; i < 10; i++) {
@@ -495,20 +495,20 @@ class MessageStoreTest {
 
     @Test
     void aSecondBrokerIsKeptOut() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.report()).isEmpty();
             assertThatThrownBy(() -> StoreRig.open(settings))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining(folder.toString())
+                    .hasMessageContaining(directory.toString())
                     .hasMessageContaining("storePathRootDir");
         }
         StoreRig.open(settings).close();
     }
 
     @Test
-    void aLogThatCannotBeWrittenIsNamedWithTheRemedy() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void unwritableLogIsReportedWithTheRemedy() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             store.append(StoreRig.message("T", 0, "a"), true).get();
         }
         FilterFileSystemProvider disk = new FilterFileSystemProvider("readonly://", FileSystems.getDefault()) {
@@ -521,19 +521,19 @@ class MessageStoreTest {
                 return super.newFileChannel(path, options, attributes);
             }
         };
-        assertThatThrownBy(() -> StoreRig.open(StoreRig.settings(disk.wrapPath(folder))))
+        assertThatThrownBy(() -> StoreRig.open(StoreRig.settings(disk.wrapPath(directory))))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(folder.resolve("commitlog").resolve(Segment.name(0)) + " cannot be opened")
+                .hasMessageContaining(directory.resolve("commitlog").resolve(Segment.name(0)) + " cannot be opened")
                 .hasMessageContaining("(Read-only file system); the broker must be able to write to it");
     }
 
     @Test
-    void aLogOfOtherSegmentsIsNotTouched() throws Exception {
-        StoreSettings larger = StoreRig.settings(folder).withSizes(2 * StoreRig.SEGMENT, StoreRig.ENTRIES);
+    void logWithAnotherSegmentSizeIsNotTouched() throws Exception {
+        StoreSettings larger = StoreRig.settings(directory).withSizes(2 * StoreRig.SEGMENT, StoreRig.ENTRIES);
         try (MessageStore store = StoreRig.open(larger)) {
             store.append(StoreRig.message("T", 0, "a"), true).get();
         }
-        assertThatThrownBy(() -> StoreRig.open(StoreRig.settings(folder)).close())
+        assertThatThrownBy(() -> StoreRig.open(StoreRig.settings(directory)).close())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("mappedFileSizeCommitLog");
         try (MessageStore store = StoreRig.open(larger)) {
@@ -542,16 +542,16 @@ class MessageStoreTest {
     }
 
     @Test
-    void theEndsThatQueuesHadAtTheStartAreKnownLater() throws Exception {
-        StoreSettings living = StoreRig.settings(folder.resolve("living"));
-        Path killed = folder.resolve("killed");
-        try (MessageStore store = StoreRig.open(living)) {
+    void queueEndsAtStartupAreRemembered() throws Exception {
+        StoreSettings live = StoreRig.settings(directory.resolve("living"));
+        Path killed = directory.resolve("killed");
+        try (MessageStore store = StoreRig.open(live)) {
             fill(store, "written", 3);
             fill(store, "deleted", 3);
             assertThat(store.checkpoint()).isTrue();
             fill(store, "recovered", 4);
             assertThat(store.endAtStart("written", 0)).isZero();
-            StoreRig.copy(living.root(), killed);
+            StoreRig.copy(live.root(), killed);
         }
         try (MessageStore store = StoreRig.open(StoreRig.settings(killed))) {
             fill(store, "written", 2);
@@ -574,8 +574,8 @@ class MessageStoreTest {
     }
 
     @Test
-    void aDeletedTopicBeginsAnew() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+    void deletedTopicRestartsAtOffsetZero() throws Exception {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             store.append(StoreRig.message("T", 0, "a"), true).get();
             store.deleteQueues("T", () -> {});
             assertThat(store.maxOffset("T", 0)).isZero();

@@ -45,7 +45,7 @@ class PlainBatchTest {
     private static final List<Host> HOSTS = List.of(StoreRig.PRODUCER, Host.parse("[fe80::1]:7"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Property(tries = 300)
     void recordsAndHashesAreThoseOfSingleMessages(@ForAll long seed) {
@@ -57,7 +57,7 @@ class PlainBatchTest {
     }
 
     @Property(tries = 3_000)
-    void damagedBatchIsDeclinedOrStoredTheSameWay(@ForAll long seed) {
+    void corruptBatchIsDeclinedOrStoredTheSameWay(@ForAll long seed) {
         Random random = new Random(seed);
         Message batch = randomBatch(random);
         ByteBuffer bytes = batch.body();
@@ -95,8 +95,8 @@ class PlainBatchTest {
     @ValueSource(longs = {1, 2, 3})
     void indexFilesAreThoseOfAScanOfTheLog(long seed) throws IOException {
         KeyIndexSettings index = new KeyIndexSettings(true, 11, 150);
-        IndexRig plain = new IndexRig(folder.resolve("plain"), index);
-        IndexRig single = new IndexRig(folder.resolve("single"), index);
+        IndexRig plain = new IndexRig(directory.resolve("plain"), index);
+        IndexRig single = new IndexRig(directory.resolve("single"), index);
         Random random = new Random(seed);
         for (int i = 0; i < 150; i++) {
             Message batch = randomBatch(random);
@@ -116,16 +116,16 @@ class PlainBatchTest {
 
         assertThat(plain.files()).hasSizeGreaterThan(2);
         for (String part : List.of("index", "commitlog", "consumequeue")) {
-            assertThat(contents(folder.resolve("plain").resolve(part)))
+            assertThat(contents(directory.resolve("plain").resolve(part)))
                     .as(part)
                     .isNotEmpty()
-                    .isEqualTo(contents(folder.resolve("single").resolve(part)));
+                    .isEqualTo(contents(directory.resolve("single").resolve(part)));
         }
     }
 
     @Test
     void indexThatFailsInsideABatchCompletesItLater() throws IOException {
-        FaultyDisk disk = new FaultyDisk(folder);
+        FaultyDisk disk = new FaultyDisk(directory);
         IndexRig rig = new IndexRig(disk.root(), new KeyIndexSettings(true, 1_000, 10_000));
         List<Long> offsets = new ArrayList<>();
         for (int first = 0; first < 6_000; first += 100) {
@@ -154,7 +154,7 @@ class PlainBatchTest {
     @Test
     void keysOfATruncatedBatchDoNotStandForItsSuccessor() throws IOException {
         try (MessageStore store = MessageStore.openUnconfirmed(
-                StoreRig.settings(folder),
+                StoreRig.settings(directory),
                 RetentionSettings.DEFAULT,
                 ReadLimits.DEFAULT,
                 1L << 30,

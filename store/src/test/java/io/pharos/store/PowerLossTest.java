@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the power away from a store at random instants, again and again: any of what was not synced may be gone. */
+/** Simulates repeated power failures at random instants. Any unflushed data may be lost. */
 @Tag(Tags.SCALED)
 class PowerLossTest {
     private static final Logger LOG = LoggerFactory.getLogger(PowerLossTest.class);
-    private static final int FOLDERS = Soak.count(40, 1_500);
+    private static final int DIRECTORIES = Soak.count(40, 1_500);
     private static final int LOSSES = 4;
     private static final int STEPS = 120;
 
@@ -39,12 +39,12 @@ class PowerLossTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatWasPromisedIsThereAfterLossesOfPower(boolean syncFlush) throws Exception {
+    void acknowledgedMessagesSurvivePowerFailures(boolean syncFlush) throws Exception {
         long first = Soak.seed();
-        int promised = 0;
-        for (long seed = first; seed < first + FOLDERS; seed++) {
+        int acknowledged = 0;
+        for (long seed = first; seed < first + DIRECTORIES; seed++) {
             try {
-                promised += new Life(seed, syncFlush).run();
+                acknowledged += new Scenario(seed, syncFlush).run();
             } catch (AssertionError | Exception failure) {
                 throw new AssertionError("seed " + seed, failure);
             }
@@ -52,21 +52,21 @@ class PowerLossTest {
         LOG.info(
                 "lost power and opened again syncFlush=[{}] losses=[{}] promised=[{}] lost=[0] torn=[0]",
                 syncFlush,
-                FOLDERS * LOSSES,
-                promised);
+                DIRECTORIES * LOSSES,
+                acknowledged);
     }
 
     @Test
-    void whatAKilledProcessLeftToTheSystemIsOnTheDiskBeforeACheckpointSaysSo() throws Exception {
-        for (int seed = 0; seed < FOLDERS; seed++) {
+    void unflushedEntriesOfAKilledProcessAreFlushedBeforeACheckpoint() throws Exception {
+        for (int seed = 0; seed < DIRECTORIES; seed++) {
             FaultyDisk disk = new FaultyDisk(Files.createDirectory(root.resolve("killed-" + seed)));
             // So many that the disk may have the last entries without the first.
             int messages = 300;
             StoreSettings settings = StoreRig.settings(disk.root()).withSizes(StoreRig.SEGMENT, 2 * messages);
             writeAndDie(settings, messages);
-            Path topic = settings.queueFolder().resolve("T");
-            for (Path folder : List.of(disk.root(), settings.queueFolder(), topic, topic.resolve("0"))) {
-                FileOps.system().syncFolder(folder);
+            Path topic = settings.queueDirectory().resolve("T");
+            for (Path directory : List.of(disk.root(), settings.queueDirectory(), topic, topic.resolve("0"))) {
+                FileOps.system().syncFolder(directory);
             }
             Path left = root.resolve("killed-left-" + seed);
             try (MessageStore store = StoreRig.open(settings)) {
@@ -80,7 +80,7 @@ class PowerLossTest {
         }
     }
 
-    /** Leaves messages that are on the disk, and their entries in files that are not. */
+    /** Leaves flushed messages whose queue entries are written but not flushed. */
     private static void writeAndDie(StoreSettings settings, int messages) throws Exception {
         StoreLoader.Opened opened = new StoreLoader(settings.layout(), false).open();
         LogWriter writer = new LogWriter(opened, settings, Clock.system(), (topic, queue, next) -> {});
@@ -96,8 +96,8 @@ class PowerLossTest {
     }
 
     @Test
-    void whatWasWrittenToATableIsThere() throws Exception {
-        for (int seed = 0; seed < FOLDERS; seed++) {
+    void writtenTableSurvivesAPowerFailure() throws Exception {
+        for (int seed = 0; seed < DIRECTORIES; seed++) {
             FaultyDisk disk = new FaultyDisk(Files.createDirectory(root.resolve("table-" + seed)));
             GenerationalFile table = table(disk.root());
             table.write(new byte[] {1});
@@ -108,22 +108,22 @@ class PowerLossTest {
         }
     }
 
-    private static GenerationalFile table(Path folder) {
+    private static GenerationalFile table(Path directory) {
         return GenerationalFile.plain(
-                folder.resolve("topics.json"), 3, content -> content.length > 0, FileOps.system());
+                directory.resolve("topics.json"), 3, content -> content.length > 0, FileOps.system());
     }
 
     @Test
     void aNewQueueLacksNoneOfItsFilesBeforeTheFirstCheckpoint() throws Exception {
         int messages = 3 * StoreRig.ENTRIES;
-        for (int seed = 0; seed < FOLDERS; seed++) {
+        for (int seed = 0; seed < DIRECTORIES; seed++) {
             FaultyDisk disk = new FaultyDisk(Files.createDirectory(root.resolve("new-" + seed)));
             StoreSettings settings = StoreRig.settings(disk.root());
             writeAndDie(settings, messages);
-            // The queue's folder got there by itself; what it has by then may be anything.
-            Path topic = settings.queueFolder().resolve("T");
-            for (Path folder : List.of(disk.root(), settings.queueFolder(), topic)) {
-                FileOps.system().syncFolder(folder);
+            // The queue's directory has reached the disk on its own; its content may be in any state.
+            Path topic = settings.queueDirectory().resolve("T");
+            for (Path directory : List.of(disk.root(), settings.queueDirectory(), topic)) {
+                FileOps.system().syncFolder(directory);
             }
             Path left = root.resolve("new-left-" + seed);
             disk.losePower(new SplittableRandom(seed), left);
@@ -134,7 +134,7 @@ class PowerLossTest {
     }
 
     @Test
-    void aCutOfTheLogLeavesNoGapWhereverItStops() throws Exception {
+    void interruptedLogTruncationLeavesNoGap() throws Exception {
         StoreSettings settings = StoreRig.settings(root.resolve("long"));
         try (MessageStore store = StoreRig.open(settings)) {
             store.append(StoreRig.message("T", 0, "x"), true).get();
@@ -159,48 +159,48 @@ class PowerLossTest {
         }
     }
 
-    /** One folder through several losses of power. */
-    private final class Life {
+    /** One store directory through several power failures. */
+    private final class Scenario {
         private final SplittableRandom random;
         private final boolean syncFlush;
-        private final DeedLedger ledger = new DeedLedger();
+        private final AckLedger ledger = new AckLedger();
         private final long seed;
 
-        /** Stored, and not promised yet. */
+        /** Stored, but not yet recorded as acknowledged. */
         private final List<CompletableFuture<Appended>> open = new ArrayList<>();
 
         private final List<Long> numbers = new ArrayList<>();
         private long number;
 
-        Life(long seed, boolean syncFlush) {
+        Scenario(long seed, boolean syncFlush) {
             this.seed = seed;
             this.random = new SplittableRandom(seed);
             this.syncFlush = syncFlush;
         }
 
-        /** Gives how many messages were promised. */
+        /** Returns the number of acknowledged messages. */
         int run() throws Exception {
-            Path folder = Files.createDirectory(root.resolve(seed + "-0"));
+            Path directory = Files.createDirectory(root.resolve(seed + "-0"));
             for (int loss = 1; loss <= LOSSES; loss++) {
-                FaultyDisk disk = new FaultyDisk(folder);
+                FaultyDisk disk = new FaultyDisk(directory);
                 Path left = root.resolve(seed + "-" + loss);
                 try (MessageStore store =
                         StoreRig.open(StoreRig.settings(disk.root()).withSyncFlush(syncFlush))) {
-                    ledger.checkPromises(store);
+                    ledger.checkAcknowledged(store);
                     ledger.checkKeys(store);
                     int steps = random.nextInt(STEPS);
                     for (int step = 0; step < steps; step++) {
                         step(store);
                     }
-                    promise();
+                    recordAcknowledged();
                     disk.losePower(random, left);
                 }
                 open.clear();
                 numbers.clear();
-                folder = left;
+                directory = left;
             }
-            try (MessageStore store = StoreRig.open(StoreRig.settings(folder).withSyncFlush(syncFlush))) {
-                ledger.checkPromises(store);
+            try (MessageStore store = StoreRig.open(StoreRig.settings(directory).withSyncFlush(syncFlush))) {
+                ledger.checkAcknowledged(store);
                 ledger.checkKeys(store);
             }
             return ledger.size();
@@ -210,23 +210,23 @@ class PowerLossTest {
             switch (random.nextInt(syncFlush ? 20 : 10)) {
                 case 0 -> {
                     List<CompletableFuture<Appended>> before = List.copyOf(open);
-                    boolean isWhole = random.nextBoolean();
-                    assertThat(isWhole ? store.checkpoint() : store.checkpoint(random::nextBoolean))
+                    boolean isFull = random.nextBoolean();
+                    assertThat(isFull ? store.checkpoint() : store.checkpoint(random::nextBoolean))
                             .isTrue();
                     if (!syncFlush) {
                         keep(before.size());
                     }
                 }
-                case 1 -> promise();
+                case 1 -> recordAcknowledged();
                 default -> {
-                    open.add(store.append(Deed.message(number), true));
+                    open.add(store.append(NumberedMessage.message(number), true));
                     numbers.add(number++);
                 }
             }
         }
 
-        /** Under synchronous flush what was answered is promised. */
-        private void promise() {
+        /** Under synchronous flush, every completed append is acknowledged as durable. */
+        private void recordAcknowledged() {
             int done = 0;
             while (syncFlush && done < open.size() && open.get(done).isDone()) {
                 done++;

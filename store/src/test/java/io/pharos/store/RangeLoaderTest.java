@@ -17,7 +17,7 @@ class RangeLoaderTest {
 
     @Test
     void neighborsShareAReadAndABadSectorCostsOnlyItsRecord() throws IOException {
-        WornDisk disk = new WornDisk("");
+        BadBlockDisk disk = new BadBlockDisk("");
         Segment segment = Segment.open(disk.wrapPath(directory), 0, 1 << 20);
         // Data that can be read shows that the disk is there.
         segment.write(ByteBuffer.wrap(new byte[] {1}), 0);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class RecordKeysTest {
     private final RecordKeys keys = new RecordKeys();
 
-    /** As anybody would do it who may make texts of everything. */
+    /** A simple reference implementation with strings. */
     private static List<Integer> expected(String topic, Map<String, String> properties) {
         List<String> texts = new ArrayList<>();
         String unique = properties.getOrDefault(MessageProperties.UNIQUE_KEY, "");
@@ -88,7 +88,7 @@ class RecordKeysTest {
                 .map(RecordKeysTest::valid);
     }
 
-    /** Half a surrogate pair is no text that UTF-8 has. */
+    /** Half a surrogate pair cannot be encoded in UTF-8. */
     private static String valid(String text) {
         return text.replace("\uD83D", "\uD83D\uDE00");
     }
@@ -103,7 +103,7 @@ class RecordKeysTest {
                 .containsExactly(0);
     }
 
-    /** Seven letters behind a prefix that give a hash: digits of a number to the base 31. */
+    /** Returns seven letters that give a hash when they follow a prefix. They are the digits of a number in base 31. */
     private static String textWithHash(int hash, String prefix) {
         StringBuilder text = new StringBuilder("AAAAAAA");
         int missing = hash - (prefix + text).hashCode();
@@ -122,7 +122,7 @@ class RecordKeysTest {
     }
 
     @Test
-    void whatWasRolledBackHasNoKeys() {
+    void rolledBackRecordHasNoKeys() {
         assertThat(read("T", SysFlag.ROLLBACK, "KEYS\u0001a\u0002")).isEmpty();
         assertThat(read("T", SysFlag.PREPARED, "KEYS\u0001a\u0002")).hasSize(1);
         assertThat(read("T", SysFlag.COMMIT, "KEYS\u0001a\u0002")).hasSize(1);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RepeatedWorkTest {
     @Test
-    void ofFailuresInARowTheFirstAloneIsLogged() {
+    void onlyTheFirstOfConsecutiveFailuresIsLogged() {
         AtomicBoolean full = new AtomicBoolean();
         RepeatedWork work = new RepeatedWork("segment not created", () -> {
             if (full.get()) {

@@ -43,12 +43,12 @@ class RetentionTest {
     private static final int TEXT = 1_500;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ManualClock clock = new ManualClock();
     private volatile DiskSpace.Use use = new DiskSpace.Use(10 * GIB, 90 * GIB);
     private volatile DiskSpace disks = path -> use;
-    private final AtomicInteger looks = new AtomicInteger();
+    private final AtomicInteger diskChecks = new AtomicInteger();
 
     @BeforeEach
     void beginAtNoon() {
@@ -69,13 +69,13 @@ class RetentionTest {
     }
 
     private MessageStore open(RetentionSettings retention) throws IOException {
-        return open(StoreRig.settings(folder), retention);
+        return open(StoreRig.settings(directory), retention);
     }
 
     private MessageStore open(StoreSettings settings, RetentionSettings retention) throws IOException {
         return MessageStore.open(
                 settings, retention, ReadLimits.DEFAULT, 1L << 30, clock, (topic, queue, next) -> {}, path -> {
-                    looks.incrementAndGet();
+                    diskChecks.incrementAndGet();
                     return disks.of(path);
                 });
     }
@@ -91,10 +91,10 @@ class RetentionTest {
     }
 
     /** Gives the store time to delete something. */
-    private void awaitLooks() {
-        // Each is at two disks, and between two of them there are several turns to delete.
-        int last = looks.get() + 3;
-        await().until(() -> looks.get() >= last);
+    private void awaitDiskChecks() {
+        // Each check reads two disks, and several deletion steps run between two checks.
+        int last = diskChecks.get() + 3;
+        await().until(() -> diskChecks.get() >= last);
     }
 
     private static long lastSegment(MessageStore store) {
@@ -102,7 +102,7 @@ class RetentionTest {
     }
 
     @Test
-    void messagesGoAfterTheirTimeAtTheHourForIt() throws Exception {
+    void expiredMessagesAreDeletedAtTheDeletionHour() throws Exception {
         long first;
         try (MessageStore store = open()) {
             fill(store);
@@ -111,7 +111,7 @@ class RetentionTest {
             assertThat(store.checkpoint()).isTrue();
             jumpTo(12, 4);
             store.append(StoreRig.message("T", 0, "young"), true).get();
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart()).as("not at noon").isZero();
             jumpTo(4, 0);
             awaitStart(store, lastSegment(store));
@@ -126,7 +126,7 @@ class RetentionTest {
             assertThat(store.read("T", 0, 0, 32, 1 << 20, TagFilter.ALL).next()).isEqualTo(min);
             assertThat(store.minOffset("old", 0)).isEqualTo(1);
             long files = (2 * MESSAGES - 1) / StoreRig.ENTRIES - min / StoreRig.ENTRIES + 1;
-            await().until(() -> count(folder.resolve("consumequeue/T/0")) == files);
+            await().until(() -> count(directory.resolve("consumequeue/T/0")) == files);
         }
         try (MessageStore store = open()) {
             assertThat(store.report()).isEmpty();
@@ -134,19 +134,19 @@ class RetentionTest {
             assertThat(store.append(StoreRig.message("old", 0, "next"), true)
                             .get()
                             .queueOffset())
-                    .as("offsets never begin anew")
+                    .as("offsets never restart")
                     .isEqualTo(1);
         }
     }
 
-    private static long count(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static long count(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.count();
         }
     }
 
     @Test
-    void onRequestMessagesGoAtAnyHour() throws Exception {
+    void expiredMessagesAreDeletedAtAnyHourOnRequest() throws Exception {
         try (MessageStore store = open()) {
             fill(store);
             store.deleteExpired();
@@ -183,13 +183,13 @@ class RetentionTest {
     }
 
     @Test
-    void whatIsBeingReadStaysUntilItIsReleased() throws Exception {
+    void segmentWithAReaderStaysUntilItIsReleased() throws Exception {
         try (MessageStore store = open()) {
             fill(store);
             Found found = store.read("T", 0, 0, 32, 1 << 20, TagFilter.ALL);
             jumpTo(4, 4);
             awaitStart(store, lastSegment(store));
-            Path leaving = folder.resolve("deleted-" + Segment.name(0));
+            Path leaving = directory.resolve("deleted-" + Segment.name(0));
             assertThat(leaving).hasSize(StoreRig.SEGMENT);
             List<MessageRecord> records = StoreRig.records(found);
             assertThat(records).hasSize(32).allMatch(MessageRecord::bodyIsIntact);
@@ -199,7 +199,7 @@ class RetentionTest {
     }
 
     @Test
-    void aDiskThatFillsTakesMessagesAtAnyHourAndThenBeforeTheirTime() throws Exception {
+    void fillingDiskDeletesExpiredAndThenUnexpiredMessages() throws Exception {
         try (MessageStore store = open()) {
             fill(store);
             jumpTo(12, 4);
@@ -214,7 +214,7 @@ class RetentionTest {
 
             use = new DiskSpace.Use(86 * GIB, 14 * GIB);
             await().until(() -> store.diskPercent() == 86);
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart())
                     .as("what fills the disk are not its messages")
                     .isEqualTo(young);
@@ -225,9 +225,9 @@ class RetentionTest {
     }
 
     @Test
-    void aPlaceThatTheDiskCannotReadKeepsNothingFromGoing() throws Exception {
-        WornDisk disk = new WornDisk();
-        StoreSettings settings = StoreRig.settings(disk.wrapPath(folder));
+    void badBlockDoesNotPreventDeletion() throws Exception {
+        BadBlockDisk disk = new BadBlockDisk();
+        StoreSettings settings = StoreRig.settings(disk.wrapPath(directory));
         try (MessageStore store = open(settings, RetentionSettings.DEFAULT)) {
             while (lastSegment(store) == 0) {
                 store.append(StoreRig.message("T", 0, "x".repeat(5_000)), true).get();
@@ -242,11 +242,11 @@ class RetentionTest {
     }
 
     @Test
-    void messagesThatGoBeforeTheirTimeLeaveTheirOffsetsToAStartAfterACrash() throws Exception {
-        Path living = folder.resolve("living");
-        Path killed = folder.resolve("killed");
+    void offsetsSurviveForcedDeletionAndACrash() throws Exception {
+        Path live = directory.resolve("living");
+        Path killed = directory.resolve("killed");
         long next;
-        try (MessageStore store = open(StoreRig.settings(living), RetentionSettings.DEFAULT)) {
+        try (MessageStore store = open(StoreRig.settings(live), RetentionSettings.DEFAULT)) {
             store.append(StoreRig.message("old", 0, "the only one"), true).get();
             while (lastSegment(store) < 3 * StoreRig.SEGMENT) {
                 store.append(StoreRig.message("T", 0, "x".repeat(TEXT)), true).get();
@@ -255,9 +255,9 @@ class RetentionTest {
             long log = lastSegment(store);
             use = new DiskSpace.Use(log * 86 / 10, log * 14 / 10);
             awaitStart(store, log);
-            await().until(() -> count(living.resolve("commitlog")) < 3 && noneIsLeaving(living));
-            awaitLooks();
-            StoreRig.copy(living, killed);
+            await().until(() -> count(live.resolve("commitlog")) < 3 && hasNoPendingDeletion(live));
+            awaitDiskChecks();
+            StoreRig.copy(live, killed);
         }
         try (MessageStore store = open(StoreRig.settings(killed), RetentionSettings.DEFAULT)) {
             assertThat(store.report()).isEmpty();
@@ -267,8 +267,8 @@ class RetentionTest {
     }
 
     @Test
-    void aFullDiskThatTakesNoCheckpointIsFreedAfterAStartToo() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void fullDiskWithoutCheckpointsIsFreedAfterARestart() throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         try (MessageStore store = open(StoreRig.settings(disk.root()), RetentionSettings.DEFAULT)) {
             fill(store);
         }
@@ -282,8 +282,8 @@ class RetentionTest {
     }
 
     @Test
-    void aFullDiskIsFreedThoughItTakesNoCheckpoint() throws Exception {
-        FaultyDisk disk = new FaultyDisk(folder);
+    void fullDiskIsFreedEvenIfCheckpointsFail() throws Exception {
+        FaultyDisk disk = new FaultyDisk(directory);
         try (MessageStore store = open(StoreRig.settings(disk.root()), RetentionSettings.DEFAULT)) {
             // More than six segments would start a checkpoint before the disk is full.
             while (lastSegment(store) < 5 * StoreRig.SEGMENT) {
@@ -292,7 +292,7 @@ class RetentionTest {
             disk.setFull(true);
             long log = lastSegment(store);
             use = new DiskSpace.Use(log * 86 / 10, log * 14 / 10);
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart())
                     .as("a start after a crash could not build the queues again")
                     .isZero();
@@ -303,14 +303,14 @@ class RetentionTest {
     }
 
     @Test
-    void aQueueWhoseFirstFilesWentWithTheirMessagesHasLostNone() throws Exception {
-        Path living = folder.resolve("living");
-        Path killed = folder.resolve("killed");
-        try (MessageStore store = open(StoreRig.settings(living), RetentionSettings.DEFAULT)) {
+    void queueFilesDeletedByRetentionAreNotReportedAsLost() throws Exception {
+        Path live = directory.resolve("living");
+        Path killed = directory.resolve("killed");
+        try (MessageStore store = open(StoreRig.settings(live), RetentionSettings.DEFAULT)) {
             store.append(StoreRig.message("T", 0, "first"), true).get();
             for (int number = 0; number < 110; number++) {
                 if (number == 10) {
-                    // What it has by now is noted; what comes next is not, for many checkpoints.
+                    // The queue's extent is recorded now; its later entries are not, for many checkpoints.
                     assertThat(store.checkpoint(() -> true)).isTrue();
                 }
                 store.append(StoreRig.message("old", 0, "" + number), true).get();
@@ -319,8 +319,8 @@ class RetentionTest {
             assertThat(store.checkpoint(() -> true)).isTrue();
             jumpTo(4, 4);
             awaitStart(store, lastSegment(store));
-            await().until(() -> count(living.resolve("consumequeue/old/0")) == 1 && noneIsLeaving(living));
-            StoreRig.copy(living, killed);
+            await().until(() -> count(live.resolve("consumequeue/old/0")) == 1 && hasNoPendingDeletion(live));
+            StoreRig.copy(live, killed);
         }
         try (MessageStore store = open(StoreRig.settings(killed), RetentionSettings.DEFAULT)) {
             assertThat(store.report()).noneMatch(line -> line.contains("consume queues"));
@@ -328,22 +328,22 @@ class RetentionTest {
         }
     }
 
-    private static boolean noneIsLeaving(Path root) throws IOException {
+    private static boolean hasNoPendingDeletion(Path root) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             return files.noneMatch(file -> String.valueOf(file.getFileName()).startsWith("deleted-"));
         }
     }
 
     @Test
-    void aFullDiskBesideThatOfTheLogTakesNoMessages() throws Exception {
+    void anotherFullDiskCausesNoDeletionFromTheLog() throws Exception {
         try (MessageStore store = open()) {
             fill(store);
             long log = lastSegment(store);
-            disks = path -> path.equals(folder)
+            disks = path -> path.equals(directory)
                     ? new DiskSpace.Use(86 * GIB, 14 * GIB)
                     : new DiskSpace.Use(log * 4 / 10, log * 6 / 10);
             await().until(() -> store.diskPercent() == 86);
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart()).isZero();
         }
     }
@@ -359,19 +359,19 @@ class RetentionTest {
                 super.move(from, to, options);
             }
         };
-        try (MessageStore store = open(StoreRig.settings(twoDisks.wrapPath(folder)), RetentionSettings.DEFAULT)) {
+        try (MessageStore store = open(StoreRig.settings(twoDisks.wrapPath(directory)), RetentionSettings.DEFAULT)) {
             fill(store);
             Found found = store.read("T", 0, 0, 32, 1 << 20, TagFilter.ALL);
             jumpTo(4, 4);
             awaitStart(store, lastSegment(store));
-            await().until(() -> !Files.exists(folder.resolve("commitlog").resolve(Segment.name(0))));
+            await().until(() -> !Files.exists(directory.resolve("commitlog").resolve(Segment.name(0))));
             assertThat(StoreRig.records(found)).hasSize(32).allMatch(MessageRecord::bodyIsIntact);
             found.release();
         }
     }
 
     @Test
-    void aSegmentThatTheDiskDoesNotLetGoIsTakenAwayLater() throws Exception {
+    void failedSegmentDeletionIsRetried() throws Exception {
         AtomicInteger refusals = new AtomicInteger(2);
         FilterFileSystemProvider stubborn = new FilterFileSystemProvider("stubborn://", FileSystems.getDefault()) {
             @Override
@@ -390,16 +390,16 @@ class RetentionTest {
                 return super.deleteIfExists(path);
             }
         };
-        try (MessageStore store = open(StoreRig.settings(stubborn.wrapPath(folder)), RetentionSettings.DEFAULT)) {
+        try (MessageStore store = open(StoreRig.settings(stubborn.wrapPath(directory)), RetentionSettings.DEFAULT)) {
             fill(store);
             jumpTo(4, 4);
             awaitStart(store, lastSegment(store));
-            await().until(() -> count(folder.resolve("commitlog")) <= 2);
+            await().until(() -> count(directory.resolve("commitlog")) <= 2);
             assertThat(refusals.get()).isNegative();
         }
     }
 
-    /** Is told of each file that is about to be made shorter. */
+    /** Notified before each truncation of a file. */
     @FunctionalInterface
     private interface Shrinking {
         void begins(Path file, long bytesLeft) throws IOException;
@@ -420,11 +420,11 @@ class RetentionTest {
                             }
                         };
                     }
-                }.wrapPath(folder));
+                }.wrapPath(directory));
     }
 
     private List<String> deleted() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> name.startsWith("deleted-"))
                     .toList();
@@ -432,7 +432,7 @@ class RetentionTest {
     }
 
     @Test
-    void aSegmentGivesItsSpaceBackInSteps() throws Exception {
+    void segmentSpaceIsFreedInSteps() throws Exception {
         int bytes = (int) (2 * FileDeleter.STEP_BYTES) + 8;
         List<Long> left = new CopyOnWriteArrayList<>();
         StoreSettings settings = on((file, size) -> left.add(size)).withSizes(bytes, StoreRig.ENTRIES);
@@ -442,7 +442,7 @@ class RetentionTest {
             end = store.logEnd();
         }
         try (FileChannel log =
-                FileChannel.open(folder.resolve("commitlog").resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
+                FileChannel.open(directory.resolve("commitlog").resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
             // What the writer leaves when the next message does not fit, so that the file need not be filled.
             ByteBuffer blank = ByteBuffer.allocate(RecordFormat.BLANK_BYTES);
             log.write(
@@ -459,7 +459,7 @@ class RetentionTest {
     }
 
     @Test
-    void aFileThatTheDiskDoesNotFreeHoldsUpNoOther() throws Exception {
+    void fileThatCannotBeFreedBlocksNoOther() throws Exception {
         AtomicBoolean refusing = new AtomicBoolean(true);
         StoreSettings settings = on((file, size) -> {
             if (refusing.get() && file.endsWith(Segment.name(0))) {
@@ -477,8 +477,8 @@ class RetentionTest {
     }
 
     @Test
-    void aLeftoverThatTheDiskDoesNotDeleteKeepsNobodyFromStarting() throws Exception {
-        Path leftover = folder.resolve("deleted-" + Segment.name(0));
+    void undeletableLeftoverDoesNotPreventStartup() throws Exception {
+        Path leftover = directory.resolve("deleted-" + Segment.name(0));
         Files.createDirectories(leftover.resolve("inside"));
         try (MessageStore store = open()) {
             assertThat(store.append(StoreRig.message("T", 0, "a"), true).get().durable())
@@ -488,7 +488,7 @@ class RetentionTest {
     }
 
     @Test
-    void messagesStayForTheirTimeWhenTheDiskFreesNothing() throws Exception {
+    void forcedDeletionStopsWhenTheDiskFreesNothing() throws Exception {
         StoreSettings settings = on((file, size) -> {
             throw new IOException("Input/output error");
         });
@@ -497,13 +497,13 @@ class RetentionTest {
             long log = lastSegment(store);
             use = new DiskSpace.Use(log * 86 / 10, log * 14 / 10);
             awaitStart(store, 3 * StoreRig.SEGMENT);
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart()).isEqualTo(3 * StoreRig.SEGMENT);
         }
     }
 
     @Test
-    void aClockThatWasBehindForAWhileTakesNoMessages() throws Exception {
+    void clockThatWasBehindCausesNoDeletion() throws Exception {
         try (MessageStore store = open()) {
             store.append(StoreRig.message("T", 0, "young"), true).get();
             long now = clock.wallMillis();
@@ -511,27 +511,27 @@ class RetentionTest {
             fill(store);
             clock.jumpWallTo(now);
             store.deleteExpired();
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart()).isZero();
         }
     }
 
     @Test
-    void messagesAreKeptForTheirTimeWhereThatIsWanted() throws Exception {
-        RetentionSettings patient = new RetentionSettings(Duration.ofHours(1), Set.of(4), 75, 85, 90, false);
-        try (MessageStore store = open(patient)) {
+    void unexpiredMessagesStayIfForcedDeletionIsOff() throws Exception {
+        RetentionSettings withoutForce = new RetentionSettings(Duration.ofHours(1), Set.of(4), 75, 85, 90, false);
+        try (MessageStore store = open(withoutForce)) {
             fill(store);
             use = new DiskSpace.Use(StoreRig.SEGMENT * 88L, StoreRig.SEGMENT * 12L);
             await().until(() -> store.diskPercent() == 88);
             jumpTo(4, 0);
             store.append(StoreRig.message("T", 0, "last"), true).get();
-            awaitLooks();
+            awaitDiskChecks();
             assertThat(store.logStart()).isZero();
         }
     }
 
     @Test
-    void aFullDiskRefusesByNameAndIsForgivenWhenItHasRoom() throws Exception {
+    void fullDiskRejectsSendsWithTheReasonUntilItHasSpace() throws Exception {
         try (MessageStore store = open()) {
             store.append(StoreRig.message("T", 0, "a"), true).get();
             use = new DiskSpace.Use(91 * GIB, 9 * GIB);
@@ -539,15 +539,15 @@ class RetentionTest {
             assertThatThrownBy(() -> store.append(StoreRig.message("T", 0, "b"), true))
                     .isInstanceOf(StoreRefused.class)
                     .hasMessageContaining("91 % full")
-                    .hasMessageContaining(folder.toString());
+                    .hasMessageContaining(directory.toString());
             assertThat(store.refusal())
-                    .hasValueSatisfying(why -> assertThat(why).hasMessageContaining("91 % full"));
+                    .hasValueSatisfying(refusal -> assertThat(refusal).hasMessageContaining("91 % full"));
             assertThat(store.appendState(StoreRig.message("State", 0, "deletion"))
                             .get()
                             .durable())
-                    .as("offset commits and deletions go on")
+                    .as("offset commits and deletions continue")
                     .isTrue();
-            assertThat(StoreRig.bodies(store, "T", 0)).as("reads go on").containsExactly("a");
+            assertThat(StoreRig.bodies(store, "T", 0)).as("reads continue").containsExactly("a");
             use = new DiskSpace.Use(88 * GIB, 12 * GIB);
             await().until(() -> store.diskPercent() == 88);
             assertThatThrownBy(() -> store.append(StoreRig.message("T", 0, "b"), true))
@@ -564,7 +564,7 @@ class RetentionTest {
     }
 
     @Test
-    void hoursAreReadAsTheOriginalWritesThem() {
+    void hoursAreParsedInApacheRocketMqFormat() {
         assertThat(RetentionSettings.hours("04")).containsExactly(4);
         assertThat(RetentionSettings.hours("04; 16;0")).containsExactly(0, 4, 16);
         assertThatThrownBy(() -> RetentionSettings.hours("24")).hasMessageContaining("[24] is not an hour");

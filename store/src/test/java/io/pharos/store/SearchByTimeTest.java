@@ -29,12 +29,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How an offset is found by its message's store time where not every offset has one. */
+/** Tests the search for an offset by store time in a queue where some offsets have no message. */
 class SearchByTimeTest {
     private static final int HOLES = 5_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ManualClock clock = new ManualClock();
     private final AtomicInteger reads = new AtomicInteger();
@@ -58,7 +58,7 @@ class SearchByTimeTest {
                 };
             }
         };
-        settings = StoreRig.settings(disk.wrapPath(folder)).withSizes(StoreRig.SEGMENT, 2 * HOLES);
+        settings = StoreRig.settings(disk.wrapPath(directory)).withSizes(StoreRig.SEGMENT, 2 * HOLES);
         opened = new StoreLoader(settings.layout(), false).open();
         writer = new LogWriter(opened, settings, clock, (topic, queue, next) -> {});
         reader = new QueueReader(opened.log(), opened.queues(), ReadLimits.DEFAULT, 1L << 30);
@@ -92,20 +92,20 @@ class SearchByTimeTest {
     }
 
     @Test
-    void aDamagedMessageIsAsOldAsTheOneBehindIt() throws IOException {
+    void corruptMessageHasTheTimeOfTheNextOne() throws IOException {
         List<Appended> stored = new ArrayList<>();
         for (int i = 0; i < 9; i++) {
             stored.add(append());
         }
-        int damaged = 4;
+        int corrupt = 4;
         try (FileChannel log =
                 FileChannel.open(settings.commitLog().resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
             log.write(
-                    ByteBuffer.allocate(Integer.BYTES), stored.get(damaged).physicalOffset(0) + RecordFormat.MAGIC_AT);
+                    ByteBuffer.allocate(Integer.BYTES), stored.get(corrupt).physicalOffset(0) + RecordFormat.MAGIC_AT);
         }
         ConsumeQueue queue = opened.queues().findOrCreate("T", 0);
         for (int i = 0; i < stored.size(); i++) {
-            int expected = i == damaged + 1 ? damaged : i;
+            int expected = i == corrupt + 1 ? corrupt : i;
             assertThat(reader.firstSince(queue, stored.get(i).storeMillis())).isEqualTo(expected);
         }
     }

@@ -14,47 +14,48 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that does not answer: senders hear of it in time, and nobody else waits along. */
+/** Tests a disk that hangs: producers get a timely response, and no other thread blocks with them. */
 class SlowDiskTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private HangingDisk disk;
 
     @BeforeEach
     void plugIn() {
-        disk = new HangingDisk(folder);
+        disk = new HangingDisk(directory);
     }
 
     @AfterEach
-    void goOn() {
+    void resumeDisk() {
         disk.goOn();
     }
 
-    private static void assertBusy(MessageStore store, String why) {
-        assertThatThrownBy(() -> store.append(Deed.message(1), true))
+    private static void assertBusy(MessageStore store, String reason) {
+        assertThatThrownBy(() -> store.append(NumberedMessage.message(1), true))
                 .isInstanceOfSatisfying(
                         StoreRefused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(StoreRefused.Reason.BUSY))
-                .hasMessageContaining(why)
+                .hasMessageContaining(reason)
                 .hasMessageContaining("retry, or send to another broker");
     }
 
-    private static void assertGoesOn(MessageStore store) {
+    private static void assertResumes(MessageStore store) {
         await().ignoreExceptions()
-                .until(() -> store.append(Deed.message(1), true).get().durable());
+                .until(() ->
+                        store.append(NumberedMessage.message(1), true).get().durable());
     }
 
     @Test
-    void whoSendsBehindAnAppendThatHangsHearsThatTheBrokerIsBusy() throws Exception {
+    void sendAfterAHangingAppendIsRejectedAsBusy() throws Exception {
         StoreSettings settings = StoreRig.settings(disk.root());
         try (MessageStore store = StoreRig.open(settings)) {
-            store.append(Deed.message(0), true).get();
+            store.append(NumberedMessage.message(0), true).get();
             disk.hang();
             CompletableFuture<Void> stuck = CompletableFuture.runAsync(() -> {
                 // The next segment needs the disk.
                 while (store.logEnd() < StoreRig.SEGMENT) {
-                    CompletableFuture<Appended> unused = store.append(Deed.message(1), true);
+                    CompletableFuture<Appended> unused = store.append(NumberedMessage.message(1), true);
                 }
             });
             await().until(() -> store.appendingMillis() > 0);
@@ -63,20 +64,20 @@ class SlowDiskTest {
             assertThat(stuck).isNotDone();
             disk.goOn();
             stuck.get(60, TimeUnit.SECONDS);
-            assertGoesOn(store);
+            assertResumes(store);
         }
     }
 
     @Test
-    void whoWaitsForADiskThatHangsHearsSoAndNobodyElseIsLetIn() throws Exception {
+    void hangingFlushTimesOutAndRejectsFurtherSends() throws Exception {
         ManualClock clock = new ManualClock();
         StoreSettings settings = StoreRig.settings(disk.root()).withSyncFlush(true);
         try (MessageStore store =
                 MessageStore.open(settings, ReadLimits.DEFAULT, 1L << 30, clock, (topic, queue, next) -> {})) {
-            long before = store.append(Deed.message(0), true).get().physicalOffset(0);
+            long before = store.append(NumberedMessage.message(0), true).get().physicalOffset(0);
             assertThat(store.readableTo()).isEqualTo(store.logEnd()).isGreaterThan(before);
             disk.hang();
-            CompletableFuture<Appended> waiting = store.append(Deed.message(1), true);
+            CompletableFuture<Appended> waiting = store.append(NumberedMessage.message(1), true);
             clock.advance(settings.busyAfter().plusMillis(1));
             assertBusy(store, "the disk has been busy for 1001 ms");
             assertThat(waiting).isNotDone();
@@ -84,7 +85,7 @@ class SlowDiskTest {
             clock.advance(settings.syncTimeout());
             assertThat(waiting.get(60, TimeUnit.SECONDS).durable()).isFalse();
             disk.goOn();
-            assertGoesOn(store);
+            assertResumes(store);
         }
     }
 }

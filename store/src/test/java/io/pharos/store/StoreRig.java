@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Stores of a test: small files, messages by their text. */
+/** Creates stores with small files, and messages from their text. */
 final class StoreRig {
     static final Host BROKER = Host.parse("127.0.0.1:10911");
     static final Host PRODUCER = Host.parse("10.0.0.7:4711");
@@ -23,8 +23,8 @@ final class StoreRig {
 
     private StoreRig() {}
 
-    static StoreSettings settings(Path folder) {
-        return StoreSettings.in(folder, BROKER)
+    static StoreSettings settings(Path directory) {
+        return StoreSettings.in(directory, BROKER)
                 .withSizes(SEGMENT, ENTRIES)
                 .withKeyIndex(new KeyIndexSettings(true, 50, 300));
     }
@@ -37,7 +37,7 @@ final class StoreRig {
         return MessageStore.open(settings, ReadLimits.DEFAULT, 1L << 30, clock, (topic, queue, next) -> {});
     }
 
-    /** Makes what a process leaves that is killed now. */
+    /** Copies a directory, which gives the state that a process killed now would leave. */
     static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {

@@ -50,7 +50,7 @@ class TieredStoreTest {
     private static final long GIB = 1L << 30;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ManualClock clock = new ManualClock();
 
@@ -59,7 +59,7 @@ class TieredStoreTest {
     }
 
     private StoreSettings settings(int segmentBytes) {
-        return StoreRig.settings(folder.resolve("store"))
+        return StoreRig.settings(directory.resolve("store"))
                 .withSizes(segmentBytes, 1_000)
                 .withKeyIndex(new KeyIndexSettings(true, 1_000, 100_000));
     }
@@ -70,7 +70,7 @@ class TieredStoreTest {
     void packsReturnTheRecordsOfTheLogByOffsetTimeAndPosition(long seed) throws Exception {
         Random random = new Random(seed);
         try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
-                TieredStore tier = new TieredStore(store, folder, 0)) {
+                TieredStore tier = new TieredStore(store, directory, 0)) {
             Set<QueueKey> queues = new HashSet<>();
             for (int window = 0; window < 12; window++) {
                 for (int left = random.nextInt(300); left >= 0; left--) {
@@ -121,7 +121,7 @@ class TieredStoreTest {
     void aQuietQueueNeedsOnlyItsOwnPacks() throws Exception {
         QueueKey quiet = new QueueKey("T", 1);
         try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
-                TieredStore tier = new TieredStore(store, folder, 0)) {
+                TieredStore tier = new TieredStore(store, directory, 0)) {
             for (int window = 0; window <= 40; window++) {
                 store.append(StoreRig.message("T", window % 20 == 0 ? 1 : 0, "m" + window), true)
                         .get();
@@ -135,20 +135,20 @@ class TieredStoreTest {
                 for (int offset : List.of(1, 0, 2)) {
                     assertThat(StoreRig.body(reader.messageAt(quiet, offset))).isEqualTo("m" + 20 * offset);
                 }
-                assertThat(folder.resolve("indexes").toFile().list()).hasSize(3);
+                assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
 
                 restored.apply(new CatalogChange.Expire(first, tier.packs.spans(first)), 0);
                 assertThat(StoreRig.body(reader.read(quiet, 1).get(0))).isEqualTo("m20");
                 assertThat(reader.endOffset(quiet)).isEqualTo(3);
-                assertThat(folder.resolve("indexes").toFile().list()).hasSize(3);
+                assertThat(directory.resolve("indexes").toFile().list()).hasSize(3);
             }
         }
     }
 
     @Test
-    void aKeySearchSaysWhatItLeftOut() throws Exception {
+    void aKeySearchReportsTheUnsearchedRange() throws Exception {
         try (MessageStore store = StoreRig.open(settings(1 << 20), clock);
-                TieredStore tier = new TieredStore(store, folder, 0, clock)) {
+                TieredStore tier = new TieredStore(store, directory, 0, clock)) {
             for (int window = 0; window < 20; window++) {
                 store.append(StoreRig.message("T", 0, "m"), true).get();
                 tier.upload(topic -> 1);
@@ -171,7 +171,7 @@ class TieredStoreTest {
     @Test
     void indexesSpanPages() throws Exception {
         try (MessageStore store = StoreRig.open(settings(8 << 20), clock);
-                TieredStore tier = new TieredStore(store, folder, 0)) {
+                TieredStore tier = new TieredStore(store, directory, 0)) {
             int messages = 17_100;
             for (int i = 0; i < messages; i++) {
                 store.append(StoreRig.message("T", i % 300, "m"), true).get();
@@ -198,12 +198,12 @@ class TieredStoreTest {
     @Test
     void aChecksumCoversEveryByteOfAPack() throws Exception {
         try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
-                TieredStore tier = new TieredStore(store, folder, 0)) {
+                TieredStore tier = new TieredStore(store, directory, 0)) {
             store.append(StoreRig.message("T", 0, "body"), true).get();
             tier.upload(topic -> 1);
             Pack pack = tier.catalog.packs().get(0);
             PackReader.verify(tier.objects, pack);
-            Path file = folder.resolve("bucket").resolve(pack.key());
+            Path file = directory.resolve("bucket").resolve(pack.key());
             byte[] intact = Files.readAllBytes(file);
             for (int at = 0; at < intact.length; at++) {
                 byte[] wrong = intact.clone();
@@ -226,7 +226,7 @@ class TieredStoreTest {
                         clock,
                         (topic, queue, next) -> {},
                         path -> use.get());
-                TieredStore tier = new TieredStore(store, folder, 1)) {
+                TieredStore tier = new TieredStore(store, directory, 1)) {
             Message message = StoreRig.message("T", 0, "x".repeat(10_000));
             for (int i = 0; i < 10; i++) {
                 store.append(message, true).get();
@@ -247,7 +247,7 @@ class TieredStoreTest {
     @Test
     void uploadedSegmentsStayWhileTheyMustBeLocal() throws Exception {
         try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
-                TieredStore tier = new TieredStore(store, folder, 1)) {
+                TieredStore tier = new TieredStore(store, directory, 1)) {
             AtomicInteger checks = new AtomicInteger();
             store.localTier().keepLocal(() -> {
                 checks.incrementAndGet();
@@ -270,7 +270,7 @@ class TieredStoreTest {
     @Test
     void corruptRecordIsLeftOutAsALocalReadWould() throws Exception {
         try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
-                TieredStore tier = new TieredStore(store, folder, 1)) {
+                TieredStore tier = new TieredStore(store, directory, 1)) {
             for (String body : List.of("first", "second", "third")) {
                 store.append(StoreRig.message("T", 0, body), true).get();
             }
@@ -278,7 +278,7 @@ class TieredStoreTest {
                 store.append(StoreRig.message("Filler", 0, "x".repeat(40_000)), true)
                         .get();
             }
-            Path segment = folder.resolve("store/commitlog/00000000000000000000");
+            Path segment = directory.resolve("store/commitlog/00000000000000000000");
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 file.write(
                         ByteBuffer.allocate(1),
@@ -297,7 +297,7 @@ class TieredStoreTest {
     @Test
     void outdatedCatalogFailsReadsInsteadOfSkippingMessages() throws Exception {
         try (MessageStore store = StoreRig.open(settings(StoreRig.SEGMENT), clock);
-                TieredStore tier = new TieredStore(store, folder, 1)) {
+                TieredStore tier = new TieredStore(store, directory, 1)) {
             store.append(StoreRig.message("T", 0, "listed"), true).get();
             tier.upload(topic -> 1);
             Catalog outdated = tier.catalog.copy();

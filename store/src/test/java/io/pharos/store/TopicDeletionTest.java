@@ -24,19 +24,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicDeletionTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void noCrashBringsADeletedTopicBack() throws Exception {
-        Path crashed = folder.resolve("crashed");
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder.resolve("live")))) {
+        Path crashed = directory.resolve("crashed");
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory.resolve("live")))) {
             store.append(StoreRig.message("Gone", 1, "old"), true).get();
             store.append(StoreRig.message("Stays", 0, "kept"), true).get();
 
             store.deleteQueues("Gone", () -> {});
 
             assertThat(store.topics()).containsExactly("Stays");
-            StoreRig.copy(folder.resolve("live"), crashed);
+            StoreRig.copy(directory.resolve("live"), crashed);
         }
         try (MessageStore store = StoreRig.open(StoreRig.settings(crashed))) {
             assertThat(store.topics()).containsExactly("Stays");
@@ -50,9 +50,9 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aTopicThatTheDiskDidNotLetGoIsGoneWhenItIsDeletedAgain() throws Exception {
-        Path live = Files.createDirectory(folder.resolve("live"));
-        Path crashed = folder.resolve("crashed");
+    void failedDeletionSucceedsWhenRepeated() throws Exception {
+        Path live = Files.createDirectory(directory.resolve("live"));
+        Path crashed = directory.resolve("crashed");
         FaultyDisk disk = new FaultyDisk(live);
         try (MessageStore store = StoreRig.open(StoreRig.settings(disk.root()))) {
             store.append(StoreRig.message("Gone", 1, "old"), true).get();
@@ -72,8 +72,8 @@ class TopicDeletionTest {
     }
 
     @Test
-    void whatFollowsALossOfTheLogsEndBelongsToTheNewTopic() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder.resolve("live"));
+    void messagesAfterALostLogTailBelongToTheNewTopic() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory.resolve("live"));
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "kept", 1);
         }
@@ -81,7 +81,7 @@ class TopicDeletionTest {
         manifest.read(new ArrayList<>());
         // As when the topic was deleted at an offset that the log did not keep.
         manifest.persistTopicStarts(Map.of("T", 1_000_000L));
-        Path crashed = folder.resolve("crashed");
+        Path crashed = directory.resolve("crashed");
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "new", 3);
             assertThat(byTag(store, "new")).hasSize(3);
@@ -93,16 +93,16 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aFileOfSomebodyElseKeepsNoQueueOfADeletedTopic() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void unknownFileDoesNotKeepTheQueuesOfADeletedTopic() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             for (int queue = 0; queue < 3; queue++) {
                 store.append(StoreRig.message("T", queue, "x"), true).get();
             }
             assertThat(store.checkpoint()).isTrue();
-            Path note = Files.createFile(folder.resolve("consumequeue/T/0/note"));
+            Path note = Files.createFile(directory.resolve("consumequeue/T/0/note"));
             store.deleteQueues("T", () -> {});
-            try (Stream<Path> left = Files.walk(folder.resolve("consumequeue"))) {
+            try (Stream<Path> left = Files.walk(directory.resolve("consumequeue"))) {
                 assertThat(left.filter(Files::isRegularFile)).containsExactly(note);
             }
         }
@@ -114,7 +114,7 @@ class TopicDeletionTest {
         }
     }
 
-    /** Begins behind a first segment, so that the last messages of an old topic are in the same one as those of the new. */
+    /** Fills the first segment, so that the old topic's last messages are in the same segment as the new topic's. */
     private static void fillSegment(MessageStore store) throws Exception {
         while (store.logEnd() < StoreRig.SEGMENT) {
             store.append(StoreRig.message("other", 0, "x".repeat(5_000)), true).get();
@@ -129,8 +129,8 @@ class TopicDeletionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTopicThatIsCreatedAgainWhileItIsDeletedKeepsItsOwnMessagesAlone(boolean opened) throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void topicRecreatedDuringItsDeletionHasOnlyItsOwnMessages(boolean opened) throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "old", 3 * StoreRig.ENTRIES);
         }
@@ -155,8 +155,8 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aNewTopicOfTheNameHasNothingOfTheOldOne() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void recreatedTopicHasNoMessagesOfTheOldOne() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "old", 20);
             store.deleteQueues("T", () -> {});
@@ -164,8 +164,8 @@ class TopicDeletionTest {
             assertThat(byTag(store, "old")).isEmpty();
             assertThat(byTag(store, "new")).containsExactly("new0", "new1", "new2");
         }
-        // Its queue is built again from the log, which still has the old messages.
-        Files.delete(folder.resolve("consumequeue/T/0/00000000000000000000"));
+        // The queue is rebuilt from the log, which still has the old messages.
+        Files.delete(directory.resolve("consumequeue/T/0/00000000000000000000"));
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(StoreRig.bodies(store, "T", 0)).containsExactly("new0", "new1", "new2");
             assertThat(byTag(store, "old")).isEmpty();
@@ -173,19 +173,19 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aDamagedMessageOfADeletedTopicBringsNoQueueBack() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
+    void corruptMessageOfADeletedTopicRestoresNoQueue() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "old", 20);
-            long damaged = store.entries("T", 0, 10, 1).get(0).physicalOffset();
+            long corrupt = store.entries("T", 0, 10, 1).get(0).physicalOffset();
             store.append(StoreRig.message("other", 0, "x"), true).get();
             store.deleteQueues("T", () -> {});
             try (FileChannel log =
                     FileChannel.open(settings.commitLog().resolve(Segment.name(0)), StandardOpenOption.WRITE)) {
-                log.write(ByteBuffer.wrap(new byte[] {1, 2}), damaged + 88);
+                log.write(ByteBuffer.wrap(new byte[] {1, 2}), corrupt + 88);
             }
         }
-        Files.delete(folder.resolve("consumequeue/other/0/00000000000000000000"));
+        Files.delete(directory.resolve("consumequeue/other/0/00000000000000000000"));
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.report()).anySatisfy(line -> assertThat(line).contains("corrupt from offset"));
             assertThat(StoreRig.bodies(store, "other", 0)).containsExactly("x");
@@ -193,17 +193,17 @@ class TopicDeletionTest {
         }
     }
 
-    /** Makes the folder one that the original has left: it has neither our part of the checkpoint nor our list of queues. */
-    private void handOver() throws IOException {
-        // So that a start after a crash looks into the last segment alone.
+    /** Makes the directory look like Apache RocketMQ's: it has neither our part of the checkpoint nor our manifest. */
+    private void markAsApacheStore() throws IOException {
+        // So that crash recovery scans only the last segment.
         long later = Clock.system().wallMillis() + 60_000;
         byte[] times = ByteBuffer.allocate(4096)
                 .putLong(later)
                 .putLong(later)
                 .putLong(later)
                 .array();
-        Files.write(folder.resolve("checkpoint"), times);
-        try (Stream<Path> all = Files.list(folder)) {
+        Files.write(directory.resolve("checkpoint"), times);
+        try (Stream<Path> all = Files.list(directory)) {
             for (Path file : all.filter(
                             path -> String.valueOf(path.getFileName()).startsWith("queues"))
                     .toList()) {
@@ -212,8 +212,8 @@ class TopicDeletionTest {
         }
     }
 
-    /** Leaves a topic that was deleted and has ten messages since. */
-    private void handOverWithANewTopic(StoreSettings settings) throws Exception {
+    /** Leaves a topic that was deleted and has received ten messages since. */
+    private void createApacheStoreWithARecreatedTopic(StoreSettings settings) throws Exception {
         try (MessageStore store = StoreRig.open(settings)) {
             send(store, "old", 30);
             fillSegment(store);
@@ -221,23 +221,23 @@ class TopicDeletionTest {
             store.deleteQueues("T", () -> {});
             send(store, "new", 10);
         }
-        handOver();
+        markAsApacheStore();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFolderOfTheOriginalBringsNoDeletedTopicBack(boolean crashed) throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
-        handOverWithANewTopic(settings);
+    void apacheStoreRestoresNoDeletedTopic(boolean crashed) throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
+        createApacheStoreWithARecreatedTopic(settings);
         if (crashed) {
-            Files.createFile(folder.resolve("abort"));
+            Files.createFile(directory.resolve("abort"));
         }
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(store.maxOffset("T", 0)).isEqualTo(10);
             assertThat(StoreRig.bodies(store, "T", 0)).hasSize(10).startsWith("new0");
             store.deleteQueues("T", () -> {});
         }
-        handOver();
+        markAsApacheStore();
         if (!crashed) {
             try (MessageStore store = StoreRig.open(settings)) {
                 assertThat(store.topics()).containsExactly("other");
@@ -246,35 +246,35 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aTopicThatBeganAnewIsFoundWhenAllQueuesAreLost() throws Exception {
-        StoreSettings settings = StoreRig.settings(folder);
-        handOverWithANewTopic(settings);
-        // The first messages of the old topic are gone, so that its last ones look like the queue's beginning.
+    void recreatedTopicIsFoundWhenAllQueuesAreLost() throws Exception {
+        StoreSettings settings = StoreRig.settings(directory);
+        createApacheStoreWithARecreatedTopic(settings);
+        // The first messages of the old topic are gone, so its last ones look like the start of the queue.
         Files.delete(settings.commitLog().resolve(Segment.name(0)));
-        Files.move(folder.resolve("consumequeue"), folder.resolve("lost"));
+        Files.move(directory.resolve("consumequeue"), directory.resolve("lost"));
         try (MessageStore store = StoreRig.open(settings)) {
             assertThat(StoreRig.bodies(store, "T", 0)).hasSize(10).startsWith("new0");
         }
     }
 
     @Test
-    void aNameThatIsNoTopicOfTheStoreDeletesNothing() throws Exception {
-        Files.writeString(folder.resolve("precious"), "x");
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder.resolve("live")))) {
+    void deletingAnUnknownNameDeletesNothing() throws Exception {
+        Files.writeString(directory.resolve("precious"), "x");
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory.resolve("live")))) {
             store.append(StoreRig.message("T", 0, "kept"), true).get();
 
             store.deleteQueues("../../precious", () -> {});
             store.deleteQueues("..", () -> {});
             store.deleteQueues("none", () -> {});
 
-            assertThat(folder.resolve("precious")).exists();
+            assertThat(directory.resolve("precious")).exists();
             assertThat(StoreRig.bodies(store, "T", 0)).containsExactly("kept");
         }
     }
 
     @Test
     void entriesAreShownAsTheQueueHasThem() throws Exception {
-        try (MessageStore store = StoreRig.open(StoreRig.settings(folder))) {
+        try (MessageStore store = StoreRig.open(StoreRig.settings(directory))) {
             Appended first =
                     store.append(StoreRig.message("T", 0, "a", "x"), true).get();
             Appended second =

@@ -10,64 +10,68 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code checkpoint}: up to where everything is on the disk. Its first 48 bytes are the original's (three times and
- * three offsets); behind them, which the original leaves alone, is what this store needs, with a checksum of both parts: when it
- * does not match, the original has written since and only its own part counts. After a crash 5.x reads the log from the last
- * segment that begins no later than the sixth of them, 4.x from the last that is older than the times. Source: its {@code
- * StoreCheckpoint}.
+ * The file {@code checkpoint}, which records up to where everything is flushed. Its first 48 bytes are Apache
+ * RocketMQ's: three times and three offsets. This store's fields follow, where Apache RocketMQ does not write, with a
+ * checksum of both parts. If the checksum does not match, Apache RocketMQ has written the file since, and only its part
+ * is valid.
  *
- * @param logMillis store time of the last record on the disk
- * @param queueMillis store time of the last record whose consume queue entry is on the disk
- * @param indexMillis store time of the last record in a file of the key index that is whole on the disk
- * @param position everything before this offset of the log is in the log, the queues and the manifest; negative when
- *     not known
- * @param indexed offset of the last record whose keys are in the key index; negative when not known
- * @param witness offset of a record that the disk had, as all before it, shortly before the position, or behind it while
- *     queues are built again: when it is not there, the disk has lost what it said it had; negative when the log had none
+ * <p>After a crash, Apache RocketMQ 5.x scans the log from the last segment that starts no later than the sixth field;
+ * 4.x scans from the last segment that is older than the times. Source: its {@code StoreCheckpoint}.
+ *
+ * @param logMillis store time of the last flushed record
+ * @param queueMillis store time of the last record whose consume queue entry is flushed
+ * @param indexMillis store time of the last record in a completely flushed key index file
+ * @param position everything before this log offset is in the log, the queues and the manifest; negative if unknown
+ * @param indexed offset of the last record whose keys are in the key index; negative if unknown
+ * @param witness offset of a record that was flushed together with all earlier ones. It is shortly before the position,
+ *     or after it while queues are rebuilt. If it is missing, the disk has lost flushed data. Negative if the log had
+ *     no record
  */
 public record Checkpoint(
         long logMillis, long queueMillis, long indexMillis, long position, long indexed, long witness) {
     public static final Checkpoint UNKNOWN = new Checkpoint(0, 0, 0, -1, -1, -1);
 
-    /** Position while all queues of a log are built that this store did not write last, as far as it knows. */
+    /**
+     * The position while all queues are being built for a log that, as far as is known, this store did not write last.
+     */
     private static final long BUILDING = -2;
 
     private static final int PAGE = 4096;
-    private static final int THEIRS = 48;
+    private static final int APACHE_BYTES = 48;
     private static final long MAGIC = 0x5048_4152_4F53_0001L;
-    private static final int CRC_AT = THEIRS + Long.BYTES * 4;
+    private static final int CRC_AT = APACHE_BYTES + Long.BYTES * 4;
 
-    /** Reads the file; null when there is none, and what is known of it when it is damaged. */
+    /** Reads the file. Returns null if it does not exist, and the usable part if it is corrupt. */
     public static @Nullable Checkpoint read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return null;
         }
         ByteBuffer page = ByteBuffer.wrap(Files.readAllBytes(file));
-        if (page.remaining() < THEIRS) {
+        if (page.remaining() < APACHE_BYTES) {
             return UNKNOWN;
         }
-        Checkpoint theirs = new Checkpoint(page.getLong(0), page.getLong(8), page.getLong(16), -1, -1, -1);
-        if (page.remaining() < CRC_AT + Integer.BYTES || page.getLong(THEIRS) != MAGIC) {
-            return theirs;
+        Checkpoint apachePart = new Checkpoint(page.getLong(0), page.getLong(8), page.getLong(16), -1, -1, -1);
+        if (page.remaining() < CRC_AT + Integer.BYTES || page.getLong(APACHE_BYTES) != MAGIC) {
+            return apachePart;
         }
-        boolean whole = page.getInt(CRC_AT) == crc(page);
-        return whole
+        boolean isValid = page.getInt(CRC_AT) == crc(page);
+        return isValid
                 ? new Checkpoint(
-                        theirs.logMillis,
-                        theirs.queueMillis,
-                        theirs.indexMillis,
-                        page.getLong(THEIRS + 8),
-                        page.getLong(THEIRS + 16),
-                        page.getLong(THEIRS + 24))
-                : theirs;
+                        apachePart.logMillis,
+                        apachePart.queueMillis,
+                        apachePart.indexMillis,
+                        page.getLong(APACHE_BYTES + 8),
+                        page.getLong(APACHE_BYTES + 16),
+                        page.getLong(APACHE_BYTES + 24))
+                : apachePart;
     }
 
-    /** Vouches for no queue entry of a message from an offset on. */
+    /** Returns a checkpoint that covers no queue entry of a message from an offset on. */
     public Checkpoint backTo(long offset) {
         return new Checkpoint(logMillis, 0, indexMillis, offset, indexed, witness);
     }
 
-    /** Says that all queues are built: those that are there may lack any entry, and the log may be the original's. */
+    /** Marks all queues as being built: existing ones may lack any entry, and the log may be Apache RocketMQ's. */
     public Checkpoint building() {
         return new Checkpoint(logMillis, 0, indexMillis, BUILDING, -1, -1);
     }
@@ -76,14 +80,14 @@ public record Checkpoint(
         return position == BUILDING;
     }
 
-    /** Puts it on the disk. */
+    /** Writes and flushes the file. */
     public void write(Path file) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(PAGE);
         page.putLong(0, logMillis).putLong(8, queueMillis).putLong(16, indexMillis);
         long known = Math.max(0, position);
         page.putLong(24, known).putLong(32, known).putLong(40, known);
-        page.putLong(THEIRS, MAGIC).putLong(THEIRS + 8, position).putLong(THEIRS + 16, indexed);
-        page.putLong(THEIRS + 24, witness);
+        page.putLong(APACHE_BYTES, MAGIC).putLong(APACHE_BYTES + 8, position).putLong(APACHE_BYTES + 16, indexed);
+        page.putLong(APACHE_BYTES + 24, witness);
         page.putInt(CRC_AT, crc(page));
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (page.hasRemaining()) {
@@ -93,7 +97,7 @@ public record Checkpoint(
         }
     }
 
-    /** Of both parts: a change of either by somebody else shows. */
+    /** Covers both parts, so that another program's change to either is detected. */
     private static int crc(ByteBuffer page) {
         CRC32C crc = new CRC32C();
         crc.update(page.duplicate().position(0).limit(CRC_AT));

@@ -9,18 +9,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Tells a disk that cannot read one place from a disk that is gone. The system hides the difference: it answers with what it
- * has in memory, and with zeros for what was never written.
+ * Distinguishes a bad block from a failed disk. The kernel hides the difference, because it serves reads from the page
+ * cache and returns zeros for unwritten space.
  */
 public final class DiskProbe {
     private DiskProbe() {}
 
     /**
-     * Reads past the system's memory until the disk gives something that it must have been told once: of blocks from the file's
-     * begin on, each twice as far as the one before.
+     * Reads with direct I/O until the disk returns a block that is not all zeros. It tries blocks from the start of the
+     * file, doubling the offset each time.
      *
-     * @param unreadable why it is asked
-     * @throws IOException {@code unreadable}, when the disk gives nothing, or cannot be asked in this way
+     * @param unreadable the read failure that caused this probe
+     * @throws IOException {@code unreadable}, if the disk returns no data or does not support direct I/O
      */
     public static void requireDisk(Path file, IOException unreadable) throws IOException {
         try (FileChannel disk = FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {

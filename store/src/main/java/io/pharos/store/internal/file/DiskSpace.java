@@ -5,35 +5,35 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** How full disks are; a seam, so that tests need no full one. */
+/** Reports disk usage. Tests replace it, so that they need no full disk. */
 @FunctionalInterface
 public interface DiskSpace {
 
-    /** The machine's. */
+    /** Returns the implementation that queries the file system. */
     static DiskSpace system() {
-        return folder -> {
-            FileStore disk = Files.getFileStore(folder);
+        return directory -> {
+            FileStore disk = Files.getFileStore(directory);
             return new Use(disk.getTotalSpace() - disk.getUnallocatedSpace(), disk.getUsableSpace());
         };
     }
 
-    /** What is used of the disk that holds a folder, which exists. */
-    Use of(Path folder) throws IOException;
+    /** Returns the usage of the disk that holds an existing directory. */
+    Use of(Path directory) throws IOException;
 
     /**
-     * What is used of a disk.
+     * The usage of a disk.
      *
-     * @param usedBytes by anybody
-     * @param usableBytes left to this process; what is kept for the system counts as neither
+     * @param usedBytes used by all processes
+     * @param usableBytes available to this process; space reserved for the system counts as neither
      */
     record Use(long usedBytes, long usableBytes) {
 
-        /** Rounded up, as the original does. */
+        /** The usage in percent, rounded up as in Apache RocketMQ. */
         public int percent() {
             return percentWithout(0);
         }
 
-        /** As if some of the used bytes were free. */
+        /** The usage in percent if the given number of bytes were freed. */
         public int percentWithout(long bytes) {
             long all = Math.max(1, usedBytes + usableBytes);
             return (int) Math.ceil(100.0 * Math.max(0, usedBytes - bytes) / all);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that nobody uses any more. They give their space back in steps, one file after the other: a disk that has to free much
- * at once keeps everybody waiting. One that the disk does not free holds up no other. Not thread-safe.
+ * Deletes unused files in steps, one file at a time, because freeing much space at once stalls all other disk I/O. A
+ * file that cannot be freed does not block the others. Not thread-safe.
  */
 public final class FileDeleter {
     public static final long STEP_BYTES = 64L * 1024 * 1024;
@@ -22,13 +22,13 @@ public final class FileDeleter {
 
     private final Deque<Leftover> files = new ArrayDeque<>();
 
-    /** Those that the disk did not free when it was their turn; tried again when there is nothing else to do. */
+    /** Files that could not be freed. They are retried when there is no other work. */
     private final Deque<Leftover> refused = new ArrayDeque<>();
 
     /** Frees space. */
     @FunctionalInterface
     public interface Shrinking {
-        /** Gives back so many bytes, and the file with the last of them; says whether there are more. */
+        /** Frees the given number of bytes, and deletes the file once it is empty. Returns whether bytes remain. */
         boolean shrink(long bytes) throws IOException;
     }
 
@@ -43,21 +43,21 @@ public final class FileDeleter {
         files.add(new Leftover(file, space));
     }
 
-    /** Whether there is nothing to give back, but for what the disk does not free. */
+    /** Whether no file is waiting, apart from those that could not be freed. */
     public boolean isEmpty() {
         return files.isEmpty();
     }
 
-    /** Files that the disk does not free. */
+    /** The number of files that could not be freed. */
     public int refused() {
         return refused.size();
     }
 
-    /** Gives one step's worth back, from the end of the first file; says whether that was the file's last. */
+    /** Frees one step from the end of the first file. Returns whether that file is now deleted. */
     public boolean reclaim() {
-        boolean again = files.isEmpty();
-        Deque<Leftover> turn = again ? refused : files;
-        Leftover first = turn.poll();
+        boolean isRetry = files.isEmpty();
+        Deque<Leftover> queue = isRetry ? refused : files;
+        Leftover first = queue.poll();
         if (first == null) {
             return false;
         }
@@ -65,11 +65,11 @@ public final class FileDeleter {
             if (!first.space.shrink(STEP_BYTES)) {
                 return true;
             }
-            turn.addFirst(first);
+            queue.addFirst(first);
         } catch (NoSuchFileException gone) {
             return true;
         } catch (IOException failure) {
-            if (!again) {
+            if (!isRetry) {
                 LOG.error("freeing the space of a deleted file failed, retrying file=[{}]", first.file, failure);
             }
             refused.add(first);
@@ -88,7 +88,7 @@ public final class FileDeleter {
         return left > 0;
     }
 
-    /** Cuts bytes off the end of a file; gives how many are left. */
+    /** Truncates a file by the given number of bytes, and returns its remaining size. */
     public static long shrink(FileChannel file, long bytes) throws IOException {
         long left = Math.max(0, file.size() - bytes);
         file.truncate(left);

@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Reads for those who look at a file through a mapping. */
+/** Loads file ranges into the page cache for code that reads them through a mapping. */
 public final class FileReads {
-    /** The most bytes of one system call. */
+    /** The maximum number of bytes per system call. */
     public static final int STEP = 256 * 1024;
 
-    /** Nobody reads it, so all threads share it. A heap buffer would cost another copy. */
+    /** Its content is never used, so all threads share it. A heap buffer would cost another copy. */
     private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(STEP);
 
     private FileReads() {}
 
     /**
-     * Has the system read a part of a file into memory, as far as the file goes.
+     * Loads a range of a file into the page cache, up to the end of the file.
      *
-     * @param to behind the last byte
-     * @throws IOException when the disk cannot; met in the mapping, that would be an internal error of the JVM
+     * @param to the position after the last byte
+     * @throws IOException if the read fails; through a mapping, that would be an internal error of the JVM
      */
     public static void load(FileChannel file, long from, long to) throws IOException {
         ByteBuffer unused = DISCARDED.duplicate();

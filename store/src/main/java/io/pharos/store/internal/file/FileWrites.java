@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Writes that take all they are given: one call to a channel may take less. */
+/** Writes whole buffers; a single call to a channel may write less. */
 public final class FileWrites {
     private static final int STEP = 1 << 20;
 
     private FileWrites() {}
 
-    /** Writes bytes to a place in a file. */
+    /** Writes all bytes at a position in a file. */
     public static void write(FileChannel file, ByteBuffer bytes, long at) throws IOException {
         long position = at;
         while (bytes.hasRemaining()) {
@@ -19,11 +19,11 @@ public final class FileWrites {
     }
 
     /**
-     * Writes what a file holds into its place again, so that the next sync brings all of it to the disk. That is what to do
-     * when the disk did not take it: the system then calls its pages clean, whether they are on the disk or not, and the next
-     * sync would succeed without them.
+     * Rewrites a file's content in place, so that the next fsync flushes all of it. This is needed after a failed
+     * fsync: the kernel then marks the pages clean whether they reached the disk or not, and the next fsync would
+     * succeed without them.
      */
-    public static void writeAnew(FileChannel file, long bytes) throws IOException {
+    public static void rewrite(FileChannel file, long bytes) throws IOException {
         ByteBuffer part = ByteBuffer.allocate(STEP);
         for (long at = 0; at < bytes; at += part.limit()) {
             part.clear().limit((int) Math.min(STEP, bytes - at));

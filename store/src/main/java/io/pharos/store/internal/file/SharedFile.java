@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * An open file of several threads. When one of them is interrupted while it uses the file, the system closes that to all: it
- * is opened again for whoever needs it next. Thread-safe.
+ * A file channel that several threads share. An interrupt of one of them during I/O closes the channel for all, so it
+ * is reopened on the next use. Thread-safe.
  */
 public final class SharedFile {
     private volatile FileChannel channel;
@@ -17,22 +17,22 @@ public final class SharedFile {
     }
 
     /**
-     * The open file.
+     * Returns the open channel.
      *
-     * @param path where it is now
+     * @param path the file's current path
      */
     public FileChannel open(Path path) throws IOException {
-        FileChannel there = channel;
-        if (there.isOpen()) {
-            return there;
+        FileChannel current = channel;
+        if (current.isOpen()) {
+            return current;
         }
         synchronized (this) {
-            there = channel;
-            if (!there.isOpen()) {
-                there = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-                channel = there;
+            current = channel;
+            if (!current.isOpen()) {
+                current = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                channel = current;
             }
-            return there;
+            return current;
         }
     }
 

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a store's folder and that of its log for this process alone, and knows whether the last one let go of it properly:
- * the files {@code lock} and {@code abort} of the original. Taken before anything in the folder is read.
+ * Locks the directories of a store and its log for this process, and detects whether the previous process shut down
+ * cleanly. Uses Apache RocketMQ's files {@code lock} and {@code abort}. Must be opened before anything in the
+ * directories is read.
  */
 public final class StoreDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
@@ -32,21 +33,22 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a folder, and that of the log, which may be elsewhere.
+     * Locks the store directory and the log directory, which may be elsewhere.
      *
-     * @throws IOException naming the folder and the remedy, when it cannot be written or another broker has it
+     * @throws IOException if a directory is not writable or another broker has locked it; the message names the
+     *     directory and the remedy
      */
     public static StoreDirectory open(Path root, Path commitLog) throws IOException {
-        FolderLock lock = takeRoot(root);
+        FolderLock lock = lockRoot(root);
         try {
-            return new StoreDirectory(root, lock, takeLog(root, commitLog), Files.exists(root.resolve("abort")));
+            return new StoreDirectory(root, lock, lockLog(root, commitLog), Files.exists(root.resolve("abort")));
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw failure;
         }
     }
 
-    private static FolderLock takeRoot(Path root) throws IOException {
+    private static FolderLock lockRoot(Path root) throws IOException {
         FolderLock lock;
         try {
             Files.createDirectories(root);
@@ -65,12 +67,13 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * A log in its usual place belongs to whoever has the root around it, the original included. Any other has a lock file
-     * beside it: the original would take one inside for a damaged segment.
+     * A log in the default location belongs to the process that has locked its parent directory, which may be Apache
+     * RocketMQ. Any other log has a lock file next to its directory, because Apache RocketMQ would mistake a file
+     * inside for a corrupt segment.
      *
-     * @return null when the root is the one around it
+     * @return null if the parent directory is the store's root
      */
-    private static @Nullable FolderLock takeLog(Path root, Path commitLog) throws IOException {
+    private static @Nullable FolderLock lockLog(Path root, Path commitLog) throws IOException {
         Path log;
         try {
             Files.createDirectories(commitLog);
@@ -81,17 +84,17 @@ public final class StoreDirectory implements AutoCloseable {
                             + "); give a writable directory as storePathCommitLog",
                     failure);
         }
-        Path around = log.endsWith("commitlog") ? log.getParent() : null;
-        if (around != null && Files.isSameFile(around, root)) {
+        Path parent = log.endsWith("commitlog") ? log.getParent() : null;
+        if (parent != null && Files.isSameFile(parent, root)) {
             return null;
         }
         FolderLock lock;
         try {
-            lock = around != null
-                    ? FolderLock.take(around)
+            lock = parent != null
+                    ? FolderLock.take(parent)
                     : FolderLock.take(log, log.resolveSibling(log.getFileName() + ".lock"));
         } catch (IOException failure) {
-            // Such as a disk of its own, mounted where nothing else may be written.
+            // For example, the log has its own disk, mounted in a directory that is not writable.
             LOG.warn(
                     "locking the commit log failed; make sure that no other broker uses it folder=[{}]",
                     commitLog,
@@ -105,33 +108,33 @@ public final class StoreDirectory implements AutoCloseable {
         return lock;
     }
 
-    /** What the system says, in few words. */
+    /** Returns the operating system's short reason for a failure. */
     public static String reason(IOException failure) {
-        if (failure instanceof FileAlreadyExistsException noFolder) {
-            return noFolder.getFile() + " is not a directory";
+        if (failure instanceof FileAlreadyExistsException notDirectory) {
+            return notDirectory.getFile() + " is not a directory";
         }
         String reason = failure instanceof FileSystemException known ? known.getReason() : failure.getMessage();
         return reason == null ? failure.getClass().getSimpleName() : reason;
     }
 
-    /** Whether the last process ended without letting go. */
+    /** Whether the previous process ended without a clean shutdown. */
     public boolean crashed() {
         return crashed;
     }
 
-    /** From here on a process that ends without {@link #markClean()} has crashed. */
+    /** From now on, an exit without {@link #markClean()} counts as a crash. */
     public void markInUse() {
         String pid = Long.toString(ProcessHandle.current().pid());
         try {
             FileOps.system().writeAndSync(root.resolve("abort"), pid.getBytes(StandardCharsets.US_ASCII));
             FileOps.system().syncFolder(root);
         } catch (IOException failure) {
-            // A full disk must not keep consumers from what is there.
+            // A full disk must not prevent consumers from reading the stored messages.
             LOG.warn("store not marked as in use folder=[{}]", root, failure);
         }
     }
 
-    /** All is on the disk. */
+    /** Records that everything is flushed. */
     public void markClean() throws IOException {
         Files.deleteIfExists(root.resolve("abort"));
         FileOps.system().syncFolder(root);

@@ -10,9 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 
 /**
- * What an index file does not have yet, while it grows. Entries are written one behind the other. Slots are changed in
- * memory only, because keys dirty all their pages again and again; they get to the file with its last entry. Not
- * thread-safe.
+ * Buffers the changes of an index file that is being appended to. Entries are written sequentially. Slots are changed
+ * only in memory, because keys would dirty all their pages again and again; they are written with the file's last
+ * entry. Not thread-safe.
  */
 final class IndexAppender {
     private static final int PENDING_ENTRIES = 4096;
@@ -21,10 +21,10 @@ final class IndexAppender {
     private final FileChannel channel;
     private final long entriesAt;
 
-    /** Header and slots, as the file has them but for what was changed since. */
+    /** A private copy of the header and the slots, with the changes that the file lacks. */
     private final ByteBuffer slots;
 
-    /** Pages of the slots that the file has otherwise. */
+    /** The pages of the slots that differ from the file. */
     private final BitSet changed = new BitSet();
 
     private final ByteBuffer pending = ByteBuffer.allocate(PENDING_ENTRIES * IndexFile.ENTRY);
@@ -32,13 +32,13 @@ final class IndexAppender {
     /** Number of the first pending entry. */
     private int written;
 
-    /** Whether the disk did not take the file when it was told to. */
-    private boolean doubtful;
+    /** Whether the last flush failed. */
+    private boolean needsRewrite;
 
     /**
-     * Goes on in a file.
+     * Opens a file for appending.
      *
-     * @param next number of the next entry
+     * @param next the number of the next entry
      */
     IndexAppender(Path file, IndexLayout settings, int next) throws IOException {
         entriesAt = IndexFile.bytes(settings.hashSlots(), 0);
@@ -47,7 +47,7 @@ final class IndexAppender {
         try {
             slots = channel.map(FileChannel.MapMode.PRIVATE, 0, entriesAt);
             if (next > 1) {
-                // A new file has no content that the disk would have to read.
+                // A new file has no content to read from disk.
                 FileReads.load(channel, 0, entriesAt);
             }
         } catch (IOException | RuntimeException failure) {
@@ -56,12 +56,12 @@ final class IndexAppender {
         }
     }
 
-    /** Has the system read the entries of the file into memory, for whoever is about to look at them all. */
+    /** Loads the file's entries into the page cache before they are all scanned. */
     void loadEntries() throws IOException {
         FileReads.load(channel, entriesAt, entriesAt + (long) written * IndexFile.ENTRY);
     }
 
-    /** Forgets what the slots say. */
+    /** Clears all slots. */
     void clearSlots() {
         for (int at = IndexHeader.BYTES; at < slots.capacity(); at += IndexFile.SLOT) {
             if (slots.getInt(at) != 0) {
@@ -70,12 +70,12 @@ final class IndexAppender {
         }
     }
 
-    /** Entries before a number are in the file already. */
+    /** Declares that the entries before a number are already in the file. */
     void startAt(int next) {
         written = next;
     }
 
-    /** Number of the newest entry of a slot, given by its place in the file; 0 for none. */
+    /** Returns the number of a slot's newest entry, or 0. The slot is given by its position in the file. */
     int newest(int slotAt) {
         return slots.getInt(slotAt);
     }
@@ -87,11 +87,11 @@ final class IndexAppender {
     }
 
     /** Adds an entry; when this fails, it was not added. */
-    void add(int hash, long physical, int seconds, int before) throws IOException {
+    void add(int hash, long physical, int seconds, int previous) throws IOException {
         if (!pending.hasRemaining()) {
             write();
         }
-        pending.putInt(hash).putLong(physical).putInt(seconds).putInt(before);
+        pending.putInt(hash).putLong(physical).putInt(seconds).putInt(previous);
     }
 
     /** Whether an entry is in the file. */
@@ -99,12 +99,12 @@ final class IndexAppender {
         return number < written;
     }
 
-    /** A part of an entry that is not in the file. */
+    /** Reads a field of an entry that is not in the file yet. */
     int getInt(int number, int part) {
         return pending.getInt((number - written) * IndexFile.ENTRY + part);
     }
 
-    /** Takes the entries to the file. */
+    /** Writes the pending entries to the file. */
     void write() throws IOException {
         ByteBuffer entries = pending.duplicate().flip();
         FileWrites.write(channel, entries, entriesAt + (long) written * IndexFile.ENTRY);
@@ -112,27 +112,27 @@ final class IndexAppender {
         pending.clear();
     }
 
-    /** Brings entries and then the header that speaks of them to the disk. */
+    /** Flushes the entries, and then the header that refers to them. */
     void sync(IndexHeader header) throws IOException {
-        if (doubtful) {
-            FileWrites.writeAnew(channel, entriesAt + (long) written * IndexFile.ENTRY);
+        if (needsRewrite) {
+            FileWrites.rewrite(channel, entriesAt + (long) written * IndexFile.ENTRY);
         }
-        doubtful = true;
+        needsRewrite = true;
         channel.force(false);
         FileWrites.write(channel, header.toBytes(), 0);
         channel.force(false);
-        doubtful = false;
+        needsRewrite = false;
     }
 
-    /** Takes the slots to the file. */
+    /** Writes the changed slots to the file. */
     void writeSlots() throws IOException {
         int page = changed.nextSetBit(0);
         while (page >= 0) {
-            int behind = changed.nextClearBit(page);
+            int endPage = changed.nextClearBit(page);
             int from = Math.max(IndexHeader.BYTES, page * PAGE);
-            int to = Math.min(behind * PAGE, slots.capacity());
+            int to = Math.min(endPage * PAGE, slots.capacity());
             FileWrites.write(channel, slots.slice(from, to - from), from);
-            page = changed.nextSetBit(behind);
+            page = changed.nextSetBit(endPage);
         }
         changed.clear();
     }

@@ -6,71 +6,70 @@ import io.pharos.store.internal.log.LogScanner;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the keys of a part of the log into index files, one behind the other. Not thread-safe. */
+/** Indexes the keys of a range of the log into consecutive index files. Not thread-safe. */
 final class IndexBuilder {
     private final CommitLog log;
-    private final LogScanner walk;
+    private final LogScanner scanner;
     private final long until;
     private final NewFiles files;
     private final RecordKeys keys = new RecordKeys();
     private @Nullable IndexFile file;
 
     /**
-     * Begins.
+     * Creates a builder.
      *
-     * @param walk where the first record is
-     * @param until where the part ends; {@link Long#MAX_VALUE} for as long as the log grows
-     * @param file takes more entries; null to begin with a new one
+     * @param scanner positioned at the first record
+     * @param until the end of the range; {@link Long#MAX_VALUE} to follow the growing log
+     * @param file the file to append to; null to start a new one
      */
-    IndexBuilder(CommitLog log, LogScanner walk, long until, @Nullable IndexFile file, NewFiles files) {
+    IndexBuilder(CommitLog log, LogScanner scanner, long until, @Nullable IndexFile file, NewFiles files) {
         this.log = log;
-        this.walk = walk;
+        this.scanner = scanner;
         this.until = until;
         this.file = file;
         this.files = files;
     }
 
-    /** Creates the file for a record and those behind it. */
+    /** Creates the file for a record and those after it. */
     @FunctionalInterface
     interface NewFiles {
         IndexFile create(MessageRecord first) throws IOException;
     }
 
     /**
-     * Goes on.
+     * Indexes the next records.
      *
-     * @param most records
-     * @return whether there are more
-     * @throws IOException when a file cannot be written; it is tried again at the next call
+     * @return whether more records remain
+     * @throws IOException if a file cannot be written; the next call tries again
      */
-    boolean build(int most) throws IOException {
+    boolean build(int maxRecords) throws IOException {
         long to = Math.min(until, log.confirmed());
-        walk.walk(to, most, this::take);
-        return walk.at() < to;
+        scanner.walk(to, maxRecords, this::index);
+        return scanner.at() < to;
     }
 
     /** As {@link #build(int)}, but without reading the records whose keys are known. */
-    boolean build(int most, RecentKeys recent) throws IOException {
+    boolean build(int maxRecords, RecentKeys recent) throws IOException {
         long to = Math.min(until, log.confirmed());
-        int left = most;
-        while (left > 0 && walk.at() < to) {
-            long at = walk.at();
+        int left = maxRecords;
+        while (left > 0 && scanner.at() < to) {
+            long at = scanner.at();
             BatchKeys next = recent.firstFrom(at);
-            if (next != null && next.from() == at && take(next, to)) {
+            if (next != null && next.from() == at && index(next, to)) {
                 left -= next.sizes().length;
             } else {
                 long limit = next == null || next.from() == at ? to : Math.min(to, next.from());
-                left -= walk.walk(limit, next != null && next.from() == at ? 1 : left, this::take);
+                left -= scanner.walk(limit, next != null && next.from() == at ? 1 : left, this::index);
             }
-            if (walk.at() == at) {
+            if (scanner.at() == at) {
                 break;
             }
         }
-        return walk.at() < to;
+        return scanner.at() < to;
     }
 
     /** Returns false if the batch has to be read instead: it is not confirmed as a whole, or it needs a new file. */
-    private boolean take(BatchKeys batch, long confirmed) throws IOException {
+    private boolean index(BatchKeys batch, long confirmed) throws IOException {
         IndexFile target = file;
         long end = batch.end();
         if (end > confirmed
@@ -83,18 +82,18 @@ final class IndexBuilder {
             target.add(batch);
         } catch (IOException failure) {
             // The offsets in a file must not fall, so the next attempt starts at the last record with an entry.
-            walk.skipTo(target.header().end());
+            scanner.skipTo(target.header().end());
             throw failure;
         }
-        walk.skipTo(end);
+        scanner.skipTo(end);
         return true;
     }
 
     /**
-     * All keys of a message go into one file, if one can hold them: a file that is lost takes nothing of its neighbours along.
-     * A record that comes again after a failure may have entries twice; whoever finds them passes over the second.
+     * Puts all keys of a message into one file if they fit, so that the loss of a file does not affect its neighbours.
+     * A record that is retried after a failure may get duplicate entries, which searches skip.
      */
-    private void take(MessageRecord record) throws IOException {
+    private void index(MessageRecord record) throws IOException {
         keys.read(record);
         int added = 0;
         while (added < keys.count()) {
@@ -110,13 +109,13 @@ final class IndexBuilder {
         }
     }
 
-    /** The file that takes more entries; null before the first key. */
+    /** The file being appended to; null before the first key. */
     @Nullable
     IndexFile file() {
         return file;
     }
 
-    /** Brings its last file to the disk as it is. */
+    /** Seals and flushes the last file. */
     void end() throws IOException {
         if (file != null) {
             file.seal();
@@ -125,10 +124,10 @@ final class IndexBuilder {
 
     /** Offset of the next record to index. */
     long position() {
-        return walk.at();
+        return scanner.at();
     }
 
-    /** Whether its part of the log ends after an offset. */
+    /** Whether the builder's range of the log ends after an offset. */
     boolean endsAfter(long offset) {
         return until > offset;
     }

@@ -15,7 +15,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the key index: a hash table whose lists lead from each entry to the one before it. All numbers are
+ * One file of the key index: a hash table whose chains link each entry to the previous one. All numbers are
  * big-endian.
  *
  * <pre>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * entries hash 4 | offset in the log 8 | seconds since beginMillis 4 | entry before it in its slot 4; from number 1 on
  * </pre>
  *
- * <p>Thread-safe; only one caller at a time may add. Source of the format: the original's {@code IndexFile}.
+ * <p>Thread-safe; only one caller at a time may add. Source of the format: Apache RocketMQ's {@code IndexFile}.
  */
 public final class IndexFile {
     static final int SLOT = 4;
@@ -32,28 +32,28 @@ public final class IndexFile {
 
     private static final int PHYSICAL_AT = 4;
     private static final int SECONDS_AT = 12;
-    private static final int BEFORE_AT = 16;
+    private static final int PREVIOUS_AT = 16;
     private static final int MILLIS = 1000;
 
-    /** Entries of a list that a search looks at before it lets others have the file. */
-    private static final int LOOKED_AT_ONCE = 500;
+    /** The number of chain entries that a search scans before it releases the lock. */
+    private static final int SCAN_BATCH = 500;
 
-    /** Where a list begins: before any number. */
-    private static final int BEGIN = Integer.MAX_VALUE;
+    /** Marks the start of a chain; higher than any entry number. */
+    private static final int CHAIN_START = Integer.MAX_VALUE;
 
     private final Path path;
     private final IndexLayout settings;
 
-    /** What is read by many is changed by one; a deleted file must not be touched. */
+    /** Allows many readers or one writer, and prevents access to a deleted file. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** The whole file; only read. */
+    /** A read-only mapping of the whole file. */
     private final ByteBuffer map;
 
     private volatile IndexHeader header;
 
-    /** What is not in the file yet; null when it does not grow. Guarded by the lock. */
-    private @Nullable IndexAppender growth;
+    /** The changes that are not in the file yet; null if the file is sealed. Guarded by the lock. */
+    private @Nullable IndexAppender appender;
 
     private boolean deleted;
 
@@ -64,7 +64,7 @@ public final class IndexFile {
         this.header = header;
     }
 
-    /** Bytes of a file. */
+    /** The size of a file in bytes. */
     public static long bytes(int hashSlots, int entries) {
         return entryAt(hashSlots, entries);
     }
@@ -78,9 +78,9 @@ public final class IndexFile {
     }
 
     /**
-     * Creates a file that can grow, in the place of one that an earlier try has left.
+     * Creates a file to append to, replacing any that an earlier attempt has left.
      *
-     * @param begin offset of the first message whose keys it is for
+     * @param begin the log offset of the file's first message
      */
     public static IndexFile create(Path path, IndexLayout settings, long begin, long beginMillis) throws IOException {
         FileChannel created = FileChannel.open(
@@ -89,7 +89,7 @@ public final class IndexFile {
             created.write(ByteBuffer.allocate(1), settings.fileBytes() - 1L);
             IndexFile file = open(path, settings);
             file.header = new IndexHeader(beginMillis, beginMillis, begin, begin, 0, 1);
-            file.grow();
+            file.openForAppend();
             return file;
         } catch (IOException | RuntimeException failure) {
             // The next attempt has the same name.
@@ -98,13 +98,13 @@ public final class IndexFile {
         }
     }
 
-    /** Opens a file that has the size that the settings say. */
+    /** Opens a file whose size matches the settings. */
     public static IndexFile open(Path path, IndexLayout settings) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             ByteBuffer map = channel.map(FileChannel.MapMode.READ_ONLY, 0, settings.fileBytes());
             FileReads.load(channel, 0, IndexHeader.BYTES);
             IndexFile file = new IndexFile(path, settings, map, IndexHeader.read(map));
-            // What isPlausible() looks at.
+            // Loads the entries that isPlausible() checks.
             file.load(channel, 1);
             file.load(channel, file.header.next() - 1);
             return file;
@@ -124,23 +124,23 @@ public final class IndexFile {
         return header;
     }
 
-    /** Whether so many entries fit; an empty file has room for any number, as far as it goes. */
+    /** Whether this many entries fit. An empty file accepts any number, and stores as many as it can. */
     public boolean hasCapacityFor(int entries) {
         int next = header.next();
         return next == 1 || next + entries <= settings.fileEntries();
     }
 
-    /** Whether all of it is in the file. */
+    /** Whether the file is complete and no longer appended to. */
     boolean isSealed() {
         lock.readLock().lock();
         try {
-            return growth == null;
+            return appender == null;
         } finally {
             lock.readLock().unlock();
         }
     }
 
-    /** Whether header, first and last entry agree, which they don't when a part of the file is missing. */
+    /** Whether the header agrees with the first and last entries. It does not if part of the file is missing. */
     boolean isPlausible() {
         IndexHeader now = header;
         return now.next() > 1
@@ -150,12 +150,12 @@ public final class IndexFile {
                 && physical(now.next() - 1) == now.end();
     }
 
-    /** Makes it possible to add entries behind those that are there. */
-    void grow() throws IOException {
+    /** Opens the file for appending after its existing entries. */
+    void openForAppend() throws IOException {
         lock.writeLock().lock();
         try {
-            if (growth == null) {
-                growth = new IndexAppender(path, settings, header.next());
+            if (appender == null) {
+                appender = new IndexAppender(path, settings, header.next());
             }
         } finally {
             lock.writeLock().unlock();
@@ -163,43 +163,43 @@ public final class IndexFile {
     }
 
     /**
-     * Makes it possible to add entries after a crash: what the slots say is worked out from the entries, which end where one
-     * does not follow from those before it.
+     * Opens the file for appending after a crash. The slots are rebuilt from the entries, up to the first entry that is
+     * inconsistent with the earlier ones.
      *
-     * @param logEnd entries of messages from here on are cut off
-     * @throws IOException when it cannot be read or written; it is of no use then but to be deleted
+     * @param logEnd entries of messages from this offset on are truncated
+     * @throws IOException if the file cannot be read or written; it must then be deleted
      */
-    void growAgain(long logEnd) throws IOException {
+    void recoverForAppend(long logEnd) throws IOException {
         lock.writeLock().lock();
         try {
-            IndexHeader said = header;
-            IndexAppender again = new IndexAppender(path, settings, said.next());
-            growth = again;
-            again.loadEntries();
-            again.clearSlots();
-            long last = said.begin();
+            IndexHeader stored = header;
+            IndexAppender recovered = new IndexAppender(path, settings, stored.next());
+            appender = recovered;
+            recovered.loadEntries();
+            recovered.clearSlots();
+            long last = stored.begin();
             int used = 0;
             int number = 1;
-            for (; number < said.next() && number < settings.fileEntries(); number++) {
-                int hash = part(number, 0);
+            for (; number < stored.next() && number < settings.fileEntries(); number++) {
+                int hash = field(number, 0);
                 long physical = physical(number);
-                int before = part(number, BEFORE_AT);
+                int before = field(number, PREVIOUS_AT);
                 if (hash < 0
                         || physical < last
                         || physical >= logEnd
-                        || before != again.newest(slotAt(settings, hash))) {
+                        || before != recovered.newest(slotAt(settings, hash))) {
                     break;
                 }
-                again.link(slotAt(settings, hash), number);
+                recovered.link(slotAt(settings, hash), number);
                 used += before == 0 ? 1 : 0;
                 last = physical;
             }
-            again.startAt(number);
-            if (number < said.next()) {
-                long latest = said.beginMillis() + (number == 1 ? 0 : MILLIS * (1L + part(number - 1, SECONDS_AT)));
-                header = said.upTo(last, latest, used, number);
-                // The file must not speak of what was cut off once there are others in its place.
-                again.sync(header);
+            recovered.startAt(number);
+            if (number < stored.next()) {
+                long latest = stored.beginMillis() + (number == 1 ? 0 : MILLIS * (1L + field(number - 1, SECONDS_AT)));
+                header = stored.upTo(last, latest, used, number);
+                // The header on disk must not refer to truncated entries once others have replaced them.
+                recovered.sync(header);
             }
         } finally {
             lock.writeLock().unlock();
@@ -207,25 +207,25 @@ public final class IndexFile {
     }
 
     /**
-     * Adds entries of a message, as long as there is room.
+     * Adds the entries of a message, as many as fit.
      *
-     * @param from the first of the keys to be added
-     * @return the first that was not added; the number of keys when all were
+     * @param from the index of the first key to add
+     * @return the index of the first key that was not added; the number of keys if all were
      */
     public int add(RecordKeys keys, int from, long physical, long storeMillis) throws IOException {
         lock.writeLock().lock();
-        IndexAppender growing = growth;
+        IndexAppender active = appender;
         IndexHeader before = header;
         int number = before.next();
         int used = before.usedSlots();
         try {
-            if (growing == null) {
+            if (active == null) {
                 throw new IllegalStateException(path + " does not grow");
             }
             int seconds = secondsAt(storeMillis);
             int i = from;
             while (i < keys.count() && number < settings.fileEntries()) {
-                used += addEntry(growing, number, keys.hash(i), physical, seconds) ? 1 : 0;
+                used += addEntry(active, number, keys.hash(i), physical, seconds) ? 1 : 0;
                 number++;
                 i++;
             }
@@ -244,13 +244,13 @@ public final class IndexFile {
         int used = before.usedSlots();
         long last = before.end();
         try {
-            IndexAppender growing = Objects.requireNonNull(growth);
+            IndexAppender active = Objects.requireNonNull(appender);
             int seconds = secondsAt(batch.storeMillis());
             long physical = batch.from();
             int key = 0;
             for (int i = 0; i < batch.sizes().length; i++) {
                 for (; key < batch.hashEnds()[i]; key++) {
-                    used += addEntry(growing, number, batch.hashes()[key], physical, seconds) ? 1 : 0;
+                    used += addEntry(active, number, batch.hashes()[key], physical, seconds) ? 1 : 0;
                     number++;
                     last = physical;
                 }
@@ -263,12 +263,12 @@ public final class IndexFile {
     }
 
     /** Returns whether it is the first entry of its slot. */
-    private boolean addEntry(IndexAppender growing, int number, int hash, long physical, int seconds)
+    private boolean addEntry(IndexAppender active, int number, int hash, long physical, int seconds)
             throws IOException {
         int slot = slotAt(settings, hash);
-        int newest = growing.newest(slot);
-        growing.add(hash, physical, seconds, newest);
-        growing.link(slot, number);
+        int newest = active.newest(slot);
+        active.add(hash, physical, seconds, newest);
+        active.link(slot, number);
         return newest == 0;
     }
 
@@ -276,28 +276,28 @@ public final class IndexFile {
         return (int) Math.max(0, Math.min((storeMillis - header.beginMillis()) / MILLIS, Integer.MAX_VALUE));
     }
 
-    /** Whether messages of a time may be in it; to the second. */
+    /** Whether the file may hold messages of a time range, to the second. */
     boolean mayHold(long fromMillis, long toMillis) {
         IndexHeader now = header;
         return now.endMillis() >= fromMillis && now.beginMillis() <= toMillis;
     }
 
     /**
-     * Gives the offsets of messages with a hash, the last one first.
+     * Visits the offsets of the messages with a hash, newest first.
      *
-     * @param fromMillis store time; those that are more than a second older are left out
-     * @param toMillis store time; those that are younger are left out
-     * @param visitor gives false when it wants no more
-     * @return false when it wanted no more
+     * @param fromMillis store time; messages more than a second older are skipped
+     * @param toMillis store time; newer messages are skipped
+     * @param visitor returns false to stop the search
+     * @return false if the visitor stopped the search
      */
     public boolean find(int hash, long fromMillis, long toMillis, LongPredicate visitor) {
-        LongBuffer offsets = LongBuffer.allocate(LOOKED_AT_ONCE);
-        int last = BEGIN;
+        LongBuffer offsets = LongBuffer.allocate(SCAN_BATCH);
+        int last = CHAIN_START;
         while (last > 0) {
             last = collect(hash, fromMillis, toMillis, last, offsets.clear());
             offsets.flip();
             while (offsets.hasRemaining()) {
-                // It may wait for the disk, and whoever adds entries must not.
+                // The visitor runs without the lock, because it may block on disk I/O and the writer must not.
                 if (!visitor.test(offsets.get())) {
                     return false;
                 }
@@ -307,11 +307,11 @@ public final class IndexFile {
     }
 
     /**
-     * Looks at the next entries of a list.
+     * Scans the next entries of a chain.
      *
-     * @param last number of the entry that was looked at last, or {@link #BEGIN}
-     * @param into takes the offsets that are asked for
-     * @return number of the entry that was looked at last; 0 when there are no more
+     * @param last the number of the last scanned entry, or {@link #CHAIN_START}
+     * @param into receives the matching offsets
+     * @return the number of the last scanned entry; 0 if there are no more
      */
     private int collect(int hash, long fromMillis, long toMillis, int last, LongBuffer into) {
         lock.readLock().lock();
@@ -321,17 +321,17 @@ public final class IndexFile {
             }
             IndexHeader now = header;
             int above = Math.min(last, now.next());
-            int number = last == BEGIN ? newest(slotAt(settings, hash)) : part(last, BEFORE_AT);
-            int left = LOOKED_AT_ONCE;
-            // Numbers fall along a list; where they don't is damage, and the end.
+            int number = last == CHAIN_START ? newest(slotAt(settings, hash)) : field(last, PREVIOUS_AT);
+            int left = SCAN_BATCH;
+            // Entry numbers decrease along a chain. Anything else is corruption and ends the chain.
             while (number > 0 && number < above) {
-                // The original counts the seconds of the first entry from the end of the file before.
-                int seconds = number == 1 ? 0 : part(number, SECONDS_AT);
+                // Apache RocketMQ counts the seconds of the first entry from the end of the previous file.
+                int seconds = number == 1 ? 0 : field(number, SECONDS_AT);
                 long millis = now.beginMillis() + (long) seconds * MILLIS;
                 if (millis + MILLIS <= fromMillis) {
                     return 0;
                 }
-                if (part(number, 0) == hash && millis <= toMillis) {
+                if (field(number, 0) == hash && millis <= toMillis) {
                     into.put(physical(number));
                 }
                 left--;
@@ -339,7 +339,7 @@ public final class IndexFile {
                     return number;
                 }
                 above = number;
-                number = part(number, BEFORE_AT);
+                number = field(number, PREVIOUS_AT);
             }
             return 0;
         } finally {
@@ -348,65 +348,65 @@ public final class IndexFile {
     }
 
     private int newest(int slotAt) {
-        IndexAppender growing = growth;
-        return growing == null ? map.getInt(slotAt) : growing.newest(slotAt);
+        IndexAppender active = appender;
+        return active == null ? map.getInt(slotAt) : active.newest(slotAt);
     }
 
     private long physical(int number) {
-        return (long) part(number, PHYSICAL_AT) << Integer.SIZE
-                | (part(number, PHYSICAL_AT + Integer.BYTES) & 0xFFFF_FFFFL);
+        return (long) field(number, PHYSICAL_AT) << Integer.SIZE
+                | (field(number, PHYSICAL_AT + Integer.BYTES) & 0xFFFF_FFFFL);
     }
 
-    private int part(int number, int at) {
-        IndexAppender growing = growth;
-        return growing == null || growing.has(number)
+    private int field(int number, int at) {
+        IndexAppender active = appender;
+        return active == null || active.has(number)
                 ? map.getInt((int) entryAt(settings.hashSlots(), number) + at)
-                : growing.getInt(number, at);
+                : active.getInt(number, at);
     }
 
     /** Brings what was added to the disk; the slots stay in memory. */
     public void sync() throws IOException {
-        IndexAppender growing = written();
-        if (growing != null) {
-            growing.sync(header);
+        IndexAppender active = writePending();
+        if (active != null) {
+            active.sync(header);
         }
     }
 
-    /** Brings all to the disk, in the original's form; the file does not grow any more. */
+    /** Flushes everything in Apache RocketMQ's format. No more entries can be added. */
     void seal() throws IOException {
-        IndexAppender growing = written();
-        if (growing == null) {
+        IndexAppender active = writePending();
+        if (active == null) {
             return;
         }
-        growing.writeSlots();
-        growing.sync(header);
+        active.writeSlots();
+        active.sync(header);
         lock.writeLock().lock();
         try {
-            growth = null;
+            appender = null;
         } finally {
             lock.writeLock().unlock();
         }
-        growing.close();
+        active.close();
     }
 
-    private @Nullable IndexAppender written() throws IOException {
+    private @Nullable IndexAppender writePending() throws IOException {
         lock.writeLock().lock();
         try {
-            IndexAppender growing = growth;
-            if (growing != null) {
-                growing.write();
+            IndexAppender active = appender;
+            if (active != null) {
+                active.write();
             }
-            return growing;
+            return active;
         } finally {
             lock.writeLock().unlock();
         }
     }
 
-    /** Gives the file another place on the same disk; it is not used any more. */
-    public void moveTo(Path place) throws IOException {
+    /** Moves the file to another path on the same disk, and stops using it. */
+    public void moveTo(Path target) throws IOException {
         lock.writeLock().lock();
         try {
-            Files.move(path, place, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
             deleted = true;
         } finally {
             lock.writeLock().unlock();
@@ -418,10 +418,10 @@ public final class IndexFile {
         lock.writeLock().lock();
         try {
             deleted = true;
-            IndexAppender growing = growth;
-            growth = null;
-            if (growing != null) {
-                growing.close();
+            IndexAppender active = appender;
+            appender = null;
+            if (active != null) {
+                active.close();
             }
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.truncate(0);

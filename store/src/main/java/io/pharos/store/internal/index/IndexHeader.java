@@ -3,13 +3,13 @@ package io.pharos.store.internal.index;
 import java.nio.ByteBuffer;
 
 /**
- * What an index file says about itself in its first bytes. Immutable.
+ * The header of an index file. Immutable.
  *
  * @param beginMillis store time of its first message
  * @param endMillis store time of its last message
  * @param begin offset of its first message in the log
  * @param end offset of its last message in the log
- * @param usedSlots with at least one entry
+ * @param usedSlots number of slots with at least one entry
  * @param next number of the next entry; the first is 1
  */
 public record IndexHeader(long beginMillis, long endMillis, long begin, long end, int usedSlots, int next) {
@@ -41,7 +41,7 @@ public record IndexHeader(long beginMillis, long endMillis, long begin, long end
         return next == 1;
     }
 
-    /** What the file says once a message is the last whose keys it has. */
+    /** Returns the header with the given message as the last indexed one. */
     IndexHeader upTo(long offset, long millis, int slots, int nextNumber) {
         return new IndexHeader(beginMillis, millis, begin, offset, slots, nextNumber);
     }

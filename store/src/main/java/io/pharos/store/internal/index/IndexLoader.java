@@ -11,30 +11,28 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The files of a key index as a start finds them. What cannot be used is deleted: the log has it all.
- */
+/** Loads the key index files at startup. Unusable files are deleted, because they can be rebuilt from the log. */
 public final class IndexLoader {
-    private final Path folder;
+    private final Path directory;
     private final IndexLayout settings;
     private final CommitLog log;
     private final List<String> report;
 
-    public IndexLoader(Path folder, IndexLayout settings, CommitLog log, List<String> report) {
-        this.folder = folder;
+    public IndexLoader(Path directory, IndexLayout settings, CommitLog log, List<String> report) {
+        this.directory = directory;
         this.settings = settings;
         this.log = log;
         this.report = report;
     }
 
     /**
-     * Opens what can be used, by the offset of the first message.
+     * Opens the usable files, ordered by the offset of their first message.
      *
-     * @param checkpoint says which files were on the disk as a whole; after a crash the first that was not is the last one
-     *     opened, and not to be trusted
+     * @param checkpoint identifies the files that were completely flushed. After a crash, the first file that was not
+     *     is the last one opened, and must not be trusted
      */
     public List<IndexFile> open(Checkpoint checkpoint, boolean crashed) throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         List<IndexFile> found = new ArrayList<>();
         for (Path path : paths()) {
             long bytes = Files.size(path);
@@ -78,7 +76,7 @@ public final class IndexLoader {
     }
 
     private List<Path> paths() throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             return all.filter(file -> String.valueOf(file.getFileName()).matches("[0-9]{17}"))
                     .filter(Files::isRegularFile)
                     .sorted()
@@ -90,7 +88,7 @@ public final class IndexLoader {
         long last = found.stream().mapToLong(file -> file.header().end()).max().orElse(-1);
         long first = Math.max(last + 1, log.start());
         if (first <= checkpoint.indexed()) {
-            report.add("the key index in " + folder + " lacks messages from offset " + first + " to "
+            report.add("the key index in " + directory + " lacks messages from offset " + first + " to "
                     + checkpoint.indexed() + "; they are indexed again");
         }
     }

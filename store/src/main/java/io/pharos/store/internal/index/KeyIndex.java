@@ -23,24 +23,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where messages are by the hashes of their keys: files of the original's form, built behind the log. What they lack is
- * built from the log, whatever the reason: a crash, a file that is gone, a time without an index. Thread-safe.
+ * Finds messages by the hashes of their keys. The files have Apache RocketMQ's format and are built asynchronously from
+ * the log. Missing entries are rebuilt from the log whatever the cause: a crash, a lost file, or a period with the
+ * index disabled. Thread-safe.
  */
 public final class KeyIndex {
     private static final Logger LOG = LoggerFactory.getLogger(KeyIndex.class);
 
-    /** Records that are indexed before others get a turn. */
+    /** The number of records indexed before the lock is released. */
     private static final int SLICE = 10_000;
 
     private static final int SLICES_AT_ONCE = 20;
 
-    /** The original's names: the time when a file was created, by the clock on the wall. */
+    /** Apache RocketMQ's file names: the wall-clock time at which a file was created. */
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMddHHmmssSSS");
 
     private static final long YEAR_9999 = 253_370_764_800_000L;
 
     private final CommitLog log;
-    private final Path folder;
+    private final Path directory;
     private final IndexLayout settings;
     private final boolean crashed;
     private final long logEnd;
@@ -48,7 +49,7 @@ public final class KeyIndex {
     /** By the offset of their first message; replaced as a whole, under the lock of this. */
     private volatile List<IndexFile> files;
 
-    /** What the log gets; null until the files are looked into. Guarded by this. */
+    /** Indexes new records; null until the files are first used. Guarded by this. */
     private @Nullable IndexBuilder newest;
 
     /** Parts of the log between the files, the newest first. Guarded by this. */
@@ -60,47 +61,47 @@ public final class KeyIndex {
     private boolean failed;
 
     /**
-     * Begins with what was found.
+     * Creates the index from the loaded files.
      *
-     * @param crashed whether the last file is not to be trusted
+     * @param crashed whether the last file must not be trusted
      */
-    public KeyIndex(CommitLog log, Path folder, IndexLayout settings, List<IndexFile> files, boolean crashed) {
+    public KeyIndex(CommitLog log, Path directory, IndexLayout settings, List<IndexFile> files, boolean crashed) {
         this.log = log;
-        this.folder = folder;
+        this.directory = directory;
         this.settings = settings;
         this.files = List.copyOf(files);
         this.crashed = crashed;
         this.logEnd = log.end();
-        LogScanner walk = LogScanner.from(log, log.start());
+        LogScanner scanner = LogScanner.from(log, log.start());
         for (IndexFile file : files) {
-            gaps.push(new IndexBuilder(log, walk, file.header().begin(), null, this::create));
-            walk = LogScanner.after(log, file.header().end());
+            gaps.push(new IndexBuilder(log, scanner, file.header().begin(), null, this::create));
+            scanner = LogScanner.after(log, file.header().end());
         }
     }
 
     /**
-     * What is on the disk.
+     * The flushed part of the index.
      *
-     * @param wholeMillis store time of the last message of the last file that has its slots too; 0 for none
+     * @param sealedMillis store time of the last message in the last file whose slots are flushed too; 0 for none
      * @param indexed offset of the last message; negative for none
      */
-    public record Progress(long wholeMillis, long indexed) {}
+    public record Progress(long sealedMillis, long indexed) {}
 
-    /** Takes the keys of a batch that is being appended. Call it in log order. */
+    /** Receives the keys of a batch that is being appended. Call it in log order. */
     public void appended(BatchKeys batch) {
         if (settings.enabled()) {
             recent.add(batch);
         }
     }
 
-    /** Indexes what the log has got, and when that is done a part of what was missing before. */
+    /** Indexes new records and, once it has caught up, part of a gap. */
     public void work() {
         if (!catchUp() && settings.enabled()) {
             fillGap();
         }
     }
 
-    /** Indexes what the log has got; gives whether there is more. */
+    /** Indexes new records. Returns whether more remain. */
     private boolean catchUp() {
         boolean more = true;
         for (int i = 0; more && i < SLICES_AT_ONCE; i++) {
@@ -137,16 +138,16 @@ public final class KeyIndex {
         if (!failed) {
             LOG.error(
                     "key index write failed; queries by key miss new messages until it succeeds folder=[{}]",
-                    folder,
+                    directory,
                     failure);
         }
         failed = true;
     }
 
     private IndexBuilder newest() throws IOException {
-        IndexBuilder there = newest;
-        if (there != null) {
-            return there;
+        IndexBuilder existing = newest;
+        if (existing != null) {
+            return existing;
         }
         IndexFile last = files.isEmpty() ? null : files.get(files.size() - 1);
         IndexBuilder created = last == null ? builder(LogScanner.from(log, log.start()), null) : resumeIn(last);
@@ -154,19 +155,19 @@ public final class KeyIndex {
         return created;
     }
 
-    private IndexBuilder builder(LogScanner walk, @Nullable IndexFile file) {
-        return new IndexBuilder(log, walk, Long.MAX_VALUE, file, this::create);
+    private IndexBuilder builder(LogScanner scanner, @Nullable IndexFile file) {
+        return new IndexBuilder(log, scanner, Long.MAX_VALUE, file, this::create);
     }
 
-    /** Goes on in the last file, or in its place when it is of no use. */
+    /** Resumes in the last file, or rebuilds it if it is unusable. */
     private IndexBuilder resumeIn(IndexFile last) throws IOException {
         try {
             if (crashed) {
-                last.growAgain(logEnd);
-                // Of the last message some keys may be missing.
+                last.recoverForAppend(logEnd);
+                // Some keys of the last message may be missing.
                 return builder(LogScanner.from(log, last.header().end()), last);
             }
-            last.grow();
+            last.openForAppend();
             return builder(LogScanner.after(log, last.header().end()), last);
         } catch (IOException unusable) {
             LOG.warn("key index file cannot be used, rebuilt from the commit log file=[{}]", last.path(), unusable);
@@ -179,7 +180,7 @@ public final class KeyIndex {
     private IndexFile create(MessageRecord first) throws IOException {
         Instant stored = Instant.ofEpochMilli(Math.max(0, Math.min(first.storeMillis(), YEAR_9999)));
         long name = Long.parseLong(NAME.format(LocalDateTime.ofInstant(stored, ZoneId.systemDefault())));
-        // The original goes by the names' order.
+        // Apache RocketMQ orders the files by name.
         for (IndexFile file : files) {
             if (file.header().begin() <= first.physicalOffset()) {
                 name = Math.max(name, nameOf(file) + 1);
@@ -188,10 +189,10 @@ public final class KeyIndex {
         while (isTaken(name)) {
             name++;
         }
-        Path path = folder.resolve(String.format("%017d", name));
+        Path path = directory.resolve(String.format("%017d", name));
         IndexFile created = IndexFile.create(path, settings, first.physicalOffset(), first.storeMillis());
-        // What is brought to the disk in it must not vanish with its name.
-        FileOps.system().syncFolder(folder);
+        // Flushed entries must not be lost because the file's directory entry was not flushed.
+        FileOps.system().syncFolder(directory);
         List<IndexFile> all = new ArrayList<>(files);
         all.add(created);
         all.sort(Comparator.comparingLong(file -> file.header().begin()));
@@ -208,9 +209,9 @@ public final class KeyIndex {
     }
 
     /**
-     * Gives offsets of messages with a hash, the last one first; one may come twice.
+     * Visits the offsets of the messages with a hash, newest first. An offset may be visited twice.
      *
-     * @param visitor gives false when it wants no more
+     * @param visitor returns false to stop the search
      */
     public void find(int hash, long fromMillis, long toMillis, LongPredicate visitor) {
         boolean unused = catchUp();
@@ -222,33 +223,33 @@ public final class KeyIndex {
         }
     }
 
-    /** Says which message was indexed last; null when none was. */
+    /** Returns the header that describes the last indexed message; null if there is none. */
     public @Nullable IndexHeader last() {
         List<IndexFile> now = files;
         return now.isEmpty() ? null : now.get(now.size() - 1).header();
     }
 
     /**
-     * Takes away the files whose messages are all before an offset of the log; the last file stays.
+     * Removes the files whose messages are all before a log offset. The last file is kept.
      *
-     * @param places says where a file is to be, by the number that is its name
-     * @param remains gets them
+     * @param targets returns the path to move a file to, given its numeric name
+     * @param deleter receives the moved files
      */
-    public synchronized void takeBefore(long physicalOffset, LongFunction<Path> places, FileDeleter remains)
+    public synchronized void removeBefore(long physicalOffset, LongFunction<Path> targets, FileDeleter deleter)
             throws IOException {
         List<IndexFile> now = files;
         while (now.size() > 1
                 && now.get(0).header().end() < physicalOffset
                 && now.get(0).isSealed()) {
-            Path place = places.apply(nameOf(now.get(0)));
-            now.get(0).moveTo(place);
-            remains.add(place);
+            Path target = targets.apply(nameOf(now.get(0)));
+            now.get(0).moveTo(target);
+            deleter.add(target);
             now = List.copyOf(now.subList(1, now.size()));
             files = now;
         }
     }
 
-    /** Brings what was indexed to the disk; when that fails, what it said before still holds. */
+    /** Flushes the index. On failure, returns the previous progress, which is still valid. */
     public synchronized Progress sync() {
         try {
             IndexFile file = newest().file();
@@ -264,15 +265,15 @@ public final class KeyIndex {
 
     private Progress onDisk() {
         IndexHeader last = last();
-        long whole = files.stream()
+        long sealed = files.stream()
                 .filter(IndexFile::isSealed)
                 .mapToLong(file -> file.header().endMillis())
                 .max()
                 .orElse(0);
-        return new Progress(whole, last == null ? -1 : last.end());
+        return new Progress(sealed, last == null ? -1 : last.end());
     }
 
-    /** Indexes what the log has got, and brings all to the disk in the original's form. */
+    /** Indexes new records and flushes everything in Apache RocketMQ's format. */
     public synchronized void close() throws IOException {
         boolean unused = catchUp();
         IndexBuilder gap = gaps.peek();

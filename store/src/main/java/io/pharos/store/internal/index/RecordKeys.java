@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Under which hashes a message is found: of its unique key, of each of its keys, of its tag. Read from the record's bytes,
- * because every message goes through here. Not thread-safe; filled again for each record.
+ * Computes the hashes under which a message is indexed: of its unique key, of each key and of its tag. It reads the
+ * record's bytes directly, because every message passes through here. Not thread-safe; reused for each record.
  *
- * <p>A hash is that of the text {@code topic#key} or {@code topic#T#tag}, without its sign. Source: the original's {@code
- * IndexService} and {@code IndexFile} of 5.5.0; 4.x indexes no tags.
+ * <p>A hash is the absolute hash code of {@code topic#key} or {@code topic#T#tag}. Source: {@code IndexService} and
+ * {@code IndexFile} of Apache RocketMQ 5.5.0; 4.x indexes no tags.
  */
 public final class RecordKeys {
     private static final byte[] UNIQUE = name(MessageProperties.UNIQUE_KEY);
@@ -39,7 +39,7 @@ public final class RecordKeys {
         return ofKey(topic, TAG_MARK + tag);
     }
 
-    /** Takes the place of what was read before. */
+    /** Reads the hashes of a record, replacing the previous ones. */
     public void read(MessageRecord record) {
         count = 0;
         if ((record.sysFlag() & SysFlag.TRANSACTION) == SysFlag.ROLLBACK) {
@@ -82,7 +82,10 @@ public final class RecordKeys {
         return at;
     }
 
-    /** Where a property's value is, begin and end in one number; {@code otherwise} when this pair is another or empty. */
+    /**
+     * Returns the start and end of a property's value in one number, or {@code otherwise} if it has another name or is
+     * empty.
+     */
     private long valueOr(long otherwise, byte[] name, int at, int end) {
         int value = at + name.length;
         boolean found =
@@ -119,7 +122,7 @@ public final class RecordKeys {
         return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash);
     }
 
-    /** Goes on with the hash of a text by the text that some bytes are. */
+    /** Continues a string hash with the text that the given UTF-8 bytes encode. */
     private static int hash(int before, byte[] bytes, int from, int to) {
         int hash = before;
         for (int i = from; i < to; i++) {

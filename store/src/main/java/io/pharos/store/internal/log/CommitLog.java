@@ -15,53 +15,53 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of the log, one behind the other. Changing them is the writer's and the housekeeper's; finding and reading
- * is anybody's.
+ * The consecutive segments of the commit log. Only the writer and the maintenance thread change them; any thread may
+ * find and read them.
  */
 public final class CommitLog implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final int segmentBytes;
 
-    /** Rising, without a gap; replaced as a whole. */
+    /** In ascending order without gaps; replaced as a whole. */
     private volatile Segment[] segments;
 
     private volatile long end;
     private volatile long confirmed;
 
-    private CommitLog(Path folder, int segmentBytes, Segment[] segments) {
-        this.folder = folder;
+    private CommitLog(Path directory, int segmentBytes, Segment[] segments) {
+        this.directory = directory;
         this.segmentBytes = segmentBytes;
         this.segments = segments;
     }
 
     /**
-     * Opens what there is.
+     * Opens the existing segments.
      *
-     * @param report is told what was not as it should be and was put right
-     * @throws IOException naming the file and the remedy, when the log cannot be used as it is
+     * @param report receives a sentence for each repair
+     * @throws IOException if the log cannot be used as it is; the message names the file and the remedy
      */
-    public static CommitLog open(Path folder, int segmentBytes, List<String> report) throws IOException {
-        Files.createDirectories(folder);
+    public static CommitLog open(Path directory, int segmentBytes, List<String> report) throws IOException {
+        Files.createDirectories(directory);
         List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             files = all.filter(file -> String.valueOf(file.getFileName()).matches("[0-9]{20}"))
                     .sorted()
                     .toList();
         }
         List<Segment> segments = new ArrayList<>();
         try {
-            openAll(folder, files, segmentBytes, segments, report);
+            openAll(directory, files, segmentBytes, segments, report);
         } catch (IOException | RuntimeException failure) {
             for (Segment segment : segments) {
                 segment.close();
             }
             throw failure;
         }
-        return new CommitLog(folder, segmentBytes, segments.toArray(new Segment[0]));
+        return new CommitLog(directory, segmentBytes, segments.toArray(new Segment[0]));
     }
 
     private static void openAll(
-            Path folder, List<Path> files, int segmentBytes, List<Segment> segments, List<String> report)
+            Path directory, List<Path> files, int segmentBytes, List<Segment> segments, List<String> report)
             throws IOException {
         for (int i = 0; i < files.size(); i++) {
             Path file = files.get(i);
@@ -83,16 +83,16 @@ public final class CommitLog implements AutoCloseable {
                 report.add("the last segment " + file + " had " + length + " of " + segmentBytes
                         + " bytes and is padded with zeros");
             }
-            segments.add(open(folder, start, segmentBytes));
+            segments.add(open(directory, start, segmentBytes));
         }
     }
 
-    private static Segment open(Path folder, long start, int segmentBytes) throws IOException {
+    private static Segment open(Path directory, long start, int segmentBytes) throws IOException {
         try {
-            return Segment.open(folder, start, segmentBytes);
+            return Segment.open(directory, start, segmentBytes);
         } catch (IOException failure) {
             throw new IOException(
-                    "segment " + folder.resolve(Segment.name(start)) + " cannot be opened ("
+                    "segment " + directory.resolve(Segment.name(start)) + " cannot be opened ("
                             + StoreDirectory.reason(failure)
                             + "); the broker must be able to write to it, check the disk and the file's owner",
                     failure);
@@ -106,18 +106,18 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Offset of the first byte that is there. */
+    /** Offset of the first byte that the log still has. */
     public long start() {
         Segment[] now = segments;
         return now.length == 0 ? end : now[0].start();
     }
 
-    /** Offset behind the last record. */
+    /** Offset after the last record. */
     public long end() {
         return end;
     }
 
-    /** Offset up to which consumers may read: the end, or what is on the disk where that is what counts. */
+    /** Offset up to which consumers may read: the end, or the flushed part if the flush is synchronous. */
     public long confirmed() {
         return confirmed;
     }
@@ -134,12 +134,12 @@ public final class CommitLog implements AutoCloseable {
         return segmentBytes;
     }
 
-    /** Rising; the caller must not change it. */
+    /** The segments in ascending order. The caller must not change the array. */
     public Segment[] segments() {
         return segments;
     }
 
-    /** The segment that holds an offset; null when it is gone or not there yet. */
+    /** The segment that holds an offset; null if it was deleted or does not exist yet. */
     public @Nullable Segment segmentOf(long offset) {
         Segment[] now = segments;
         if (now.length == 0 || offset < now[0].start()) {
@@ -149,24 +149,24 @@ public final class CommitLog implements AutoCloseable {
         return index < now.length ? now[(int) index] : null;
     }
 
-    /** The segment for an offset at the end, created when it is not there. */
+    /** The segment for an offset at the end of the log, created if needed. */
     public Segment segmentFor(long offset) throws IOException {
-        Segment there = segmentOf(offset);
-        return there != null ? there : addSegment(offset - offset % segmentBytes);
+        Segment existing = segmentOf(offset);
+        return existing != null ? existing : addSegment(offset - offset % segmentBytes);
     }
 
-    /** Creates the segment behind the last one, so that the writer does not have to. */
+    /** Creates the segment after the last one, so that the writer does not have to. */
     public synchronized Segment addSegment(long start) throws IOException {
-        Segment there = segmentOf(start);
-        if (there != null) {
-            return there;
+        Segment existing = segmentOf(start);
+        if (existing != null) {
+            return existing;
         }
-        Segment added = Segment.open(folder, start, segmentBytes);
+        Segment added = Segment.open(directory, start, segmentBytes);
         try {
-            // Its length first: a later segment may get to the disk before anything that is written in this one.
+            // Flush the length first, because a later segment may reach the disk before any data of this one.
             added.sync();
-            // What is acknowledged in it must not vanish with its name.
-            FileOps.system().syncFolder(folder);
+            // Acknowledged messages must not be lost because the file's directory entry was not flushed.
+            FileOps.system().syncFolder(directory);
         } catch (IOException failure) {
             added.delete();
             throw failure;
@@ -196,7 +196,7 @@ public final class CommitLog implements AutoCloseable {
         while (segments.length > 0) {
             Segment last = segments[segments.length - 1];
             last.rename(target.resolve(Segment.name(last.start())));
-            FileOps.system().syncFolder(folder);
+            FileOps.system().syncFolder(directory);
             segments = Arrays.copyOf(segments, segments.length - 1);
             end = Math.min(end, last.start());
             confirmed = Math.min(confirmed, end);
@@ -209,10 +209,10 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Takes the first segment away, which nobody finds any more.
+     * Removes the first segment, so that new readers no longer find it.
      *
-     * @param before only when all of it is before this offset
-     * @return null when it stays
+     * @param before the segment is removed only if it lies entirely before this offset
+     * @return null if it was not removed
      */
     public synchronized @Nullable Segment removeFirst(long before) {
         Segment[] now = segments;
@@ -225,13 +225,13 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Makes an offset the end: what is behind it is zeros, and later segments are gone. Nobody may be reading.
+     * Truncates the log at an offset: zeroes the rest of its segment and removes later ones. There must be no readers.
      *
-     * @param aside takes those of the later segments that hold messages; null deletes them
-     * @param report is told of them
+     * @param aside the directory for later segments that hold messages; null to delete them
+     * @param report receives a sentence for each moved segment
      */
     public synchronized void truncate(long offset, @Nullable Path aside, List<String> report) throws IOException {
-        // The last one first, and each for good: a crash meanwhile leaves no gap, and no short segment in the middle.
+        // Remove the last one first, each durably, so that a crash leaves no gap and no short segment in the middle.
         while (segments.length > 1 && segments[segments.length - 1].start() >= offset) {
             Segment last = segments[segments.length - 1];
             last.retire();
@@ -239,11 +239,11 @@ public final class CommitLog implements AutoCloseable {
                 last.delete();
             } else {
                 Files.createDirectories(aside);
-                Path place = aside.resolve("segment-" + last.file().getFileName());
-                last.moveTo(place);
-                report.add("a segment after the end of the commit log holds messages and was moved to " + place);
+                Path target = aside.resolve("segment-" + last.file().getFileName());
+                last.moveTo(target);
+                report.add("a segment after the end of the commit log holds messages and was moved to " + target);
             }
-            FileOps.system().syncFolder(folder);
+            FileOps.system().syncFolder(directory);
             segments = Arrays.copyOf(segments, segments.length - 1);
         }
         if (segments.length > 0 && segments[segments.length - 1].end() > offset) {
@@ -266,11 +266,11 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Has the system read the record at an offset into memory, if there is one, so that {@link #recordAt} does not meet in the
-     * mapping what the disk cannot read: there it is an internal error of the JVM.
+     * Loads the record at an offset, if any, into the page cache. Otherwise {@link #recordAt} could hit an unreadable
+     * block through the mapping, which is an internal error of the JVM.
      *
-     * @param segment that holds it, retained by the caller
-     * @return false when the disk cannot read it
+     * @param segment the segment that holds the offset, retained by the caller
+     * @return false if the record is unreadable
      * @throws IOException as {@link Segment#read}
      */
     public static boolean load(Segment segment, long offset) throws IOException {
@@ -287,10 +287,10 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * The record at an offset.
+     * Returns the record at an offset.
      *
-     * @param segment that holds it, retained by the caller
-     * @return null when there is none
+     * @param segment the segment that holds the offset, retained by the caller
+     * @return null if no record starts there
      */
     public static @Nullable MessageRecord recordAt(Segment segment, long offset) {
         MessageRecord record = MessageRecord.at(segment.map(), segment.index(offset), segment.size());

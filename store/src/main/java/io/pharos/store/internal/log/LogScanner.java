@@ -8,60 +8,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log record by record, behind its writer. What was deleted meanwhile is passed over. Reads by system calls:
- * through the mapping, all that is ever stored would become memory of this process, and be expensive for the system to take
- * back. Not thread-safe.
+ * Reads the log record by record, following the writer. Segments that were deleted meanwhile are skipped. It uses
+ * system calls: through the mapping, all stored data would become memory of this process, which is expensive for the
+ * kernel to reclaim. Not thread-safe.
  */
 public final class LogScanner {
     private static final Logger LOG = LoggerFactory.getLogger(LogScanner.class);
     private static final int WINDOW = 256 * 1024;
 
     private final CommitLog log;
-    private final long known;
+    private final long skippedRecord;
     private long at;
 
-    /** A part of the log; it has what was written there for good. */
+    /** A copy of a range of the log. It holds only data that no longer changes. */
     private ByteBuffer window = ByteBuffer.allocate(0);
 
     private long windowAt;
 
-    private LogScanner(CommitLog log, long from, long known) {
+    private LogScanner(CommitLog log, long from, long skippedRecord) {
         this.log = log;
         this.at = from;
-        this.known = known;
+        this.skippedRecord = skippedRecord;
     }
 
-    /** Begins at a record, or at the log's start when that is behind it. */
+    /** Starts at a record, or at the start of the log if that is later. */
     public static LogScanner from(CommitLog log, long record) {
         return new LogScanner(log, record, -1);
     }
 
-    /** Begins behind a record. */
+    /** Starts after a record. */
     public static LogScanner after(CommitLog log, long record) {
         return new LogScanner(log, record, record);
     }
 
-    /** Gets the records, one after the other; each is a view that holds for this call. */
+    /** Receives the records in order. Each is a view that is valid only during the call. */
     @FunctionalInterface
     public interface Visitor {
         void visit(MessageRecord record) throws IOException;
     }
 
-    /** Where it goes on. */
+    /** The offset of the next record. */
     public long at() {
         return at;
     }
 
     /**
-     * Goes on.
+     * Scans the next records.
      *
-     * @param to where a record ends that was written and may be read
-     * @param most records
-     * @return the number of records that it has passed
-     * @throws IOException of the visitor; the record that it did not take comes again
+     * @param to the end of a record that is written and may be read
+     * @return the number of records passed
+     * @throws IOException if the visitor throws it; the next call visits that record again
      */
-    public int walk(long to, int most, Visitor visitor) throws IOException {
-        int left = most;
+    public int walk(long to, int maxRecords, Visitor visitor) throws IOException {
+        int left = maxRecords;
         while (left > 0 && at < to) {
             at = Math.max(at, log.start());
             Segment segment = log.segmentOf(at);
@@ -77,7 +76,7 @@ public final class LogScanner {
                 segment.release();
             }
         }
-        return most - left;
+        return maxRecords - left;
     }
 
     /** Moves to the start of a later record. An earlier offset is ignored. */
@@ -85,12 +84,12 @@ public final class LogScanner {
         at = Math.max(at, record);
     }
 
-    private int walk(Segment segment, long to, int most, Visitor visitor) throws IOException {
-        int left = most;
+    private int walk(Segment segment, long to, int maxRecords, Visitor visitor) throws IOException {
+        int left = maxRecords;
         while (left > 0 && at < to) {
             MessageRecord record = record(segment, to);
             if (record != null) {
-                if (at != known) {
+                if (at != skippedRecord) {
                     visitor.visit(record);
                 }
                 at += record.size();
@@ -102,7 +101,10 @@ public final class LogScanner {
         return left;
     }
 
-    /** The one that it is at; null when there is none, or the disk cannot read it: then it is at the end. */
+    /**
+     * Returns the current record. Returns null if there is none, or if it is unreadable; the scan then moves to the
+     * end.
+     */
     private @Nullable MessageRecord record(Segment segment, long to) throws IOException {
         MessageRecord record = windowed();
         if (record != null) {
@@ -110,18 +112,18 @@ public final class LogScanner {
         }
         if (moveWindow(segment, to)) {
             record = windowed();
-            // One may be longer than the window.
+            // A record may be longer than the window.
             if (record != null || CommitLog.load(segment, at)) {
                 return record == null ? CommitLog.recordAt(segment, at) : record;
             }
         }
-        // Where the next record begins is not known before that.
+        // No earlier record boundary is known.
         LOG.error("unreadable part of the commit log skipped file=[{}] from=[{}] to=[{}]", segment.file(), at, to);
         at = to;
         return null;
     }
 
-    /** Has the window begin where it is; false when the disk cannot read that. */
+    /** Moves the window to the current offset. Returns false if that range is unreadable. */
     private boolean moveWindow(Segment segment, long to) throws IOException {
         int size = (int) Math.min(WINDOW, to - at);
         window = window.capacity() < size ? ByteBuffer.allocate(size) : window.clear();
@@ -141,7 +143,7 @@ public final class LogScanner {
         return record != null && record.physicalOffset() == at ? record : null;
     }
 
-    /** Behind damage that a recovery found too small to be filled. */
+    /** Finds the record after a corrupt range that was too small for recovery to replace with a filler. */
     private long nextRecord(Segment segment, long to) {
         long next = at + 1;
         while (next < to && CommitLog.recordAt(segment, next) == null) {

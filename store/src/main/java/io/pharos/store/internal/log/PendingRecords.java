@@ -25,6 +25,6 @@ public interface PendingRecords {
     /** The last field of a record's consume queue entry; see {@link QueueCode}. */
     long queueCode(int record, long storeMillis);
 
-    /** Puts all records into memory, back to back. The offsets are those of the first. */
+    /** Encodes all records into a buffer, back to back. The offsets are those of the first. */
     void write(ByteBuffer target, int at, long queueOffset, long physicalOffset, long storeMillis);
 }

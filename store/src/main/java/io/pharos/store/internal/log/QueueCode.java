@@ -4,9 +4,9 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 
 /**
- * What a queue holds of a message beside its place: the hash of its tags, or when it is due.
+ * The last field of a consume queue entry: the hash of the message's tags, or its due time.
  *
- * @param waitingMillis from when it is stored until it is due; negative for a message that does not wait
+ * @param waitingMillis the delay from the store time to the due time; negative for a message without a delay
  */
 public record QueueCode(long tagsCode, long waitingMillis) {
     public static QueueCode of(String topic, String properties, DelayLevels delays) {
@@ -15,7 +15,7 @@ public record QueueCode(long tagsCode, long waitingMillis) {
                 delays.waitingMillis(topic, properties));
     }
 
-    /** For a message that is stored at a time, milliseconds since 1970. */
+    /** Returns the code for a message with the given store time, in milliseconds since 1970. */
     public long at(long storeMillis) {
         return waitingMillis < 0 ? tagsCode : storeMillis + waitingMillis;
     }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A message made ready to be written: all that can be worked out before its place is known. Immutable. */
+/** Encodes a message as a record. Precomputes everything that does not depend on its position. Immutable. */
 public final class RecordEncoder {
     private static final int MAX_TOPIC = 255;
 
@@ -29,7 +29,7 @@ public final class RecordEncoder {
         this.storeHost = storeHost;
         topic = message.topic().getBytes(StandardCharsets.UTF_8);
         properties = message.properties().getBytes(StandardCharsets.UTF_8);
-        // What the hosts are, not what the sender says they are: one wrong bit makes a record unreadable.
+        // The flags come from the actual hosts, not from the producer, because one wrong bit makes a record unreadable.
         int hosts =
                 (message.bornHost().isV6() ? SysFlag.BORN_HOST_V6 : 0) | (storeHost.isV6() ? SysFlag.STORE_HOST_V6 : 0);
         sysFlag = (message.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6)) | hosts;
@@ -90,7 +90,7 @@ public final class RecordEncoder {
         return SysFlag.isQueued(sysFlag);
     }
 
-    /** Puts the record into memory. */
+    /** Encodes the record into a buffer. */
     public void write(ByteBuffer target, int at, long queueOffset, long physicalOffset, long storeMillis) {
         int magic = topic.length > RecordFormat.MAX_V1_TOPIC ? RecordFormat.V2 : RecordFormat.V1;
         target.putInt(at, size);

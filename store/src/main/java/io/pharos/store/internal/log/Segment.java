@@ -17,16 +17,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One file of the log, written as a file and read through a mapping. What is read while it is written is for the caller to
- * order; the rest is thread-safe. It is let go of when the last holder has released it: whoever reads it retains it first.
+ * One file of the log, written with file writes and read through a mapping. The caller must order reads and writes of
+ * the same range; the rest is thread-safe. A reader must retain the segment first. It is freed after the last holder
+ * has released it.
  */
 public final class Segment {
     private static final int RESERVED_AHEAD = 64 * 1024;
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocateDirect(RESERVED_AHEAD).asReadOnlyBuffer();
 
-    /** A disk that was away and is back reads the second time what it did not the first. */
-    private static final int READS = 2;
+    /** After a brief disk outage, a second read may succeed where the first one failed. */
+    private static final int READ_ATTEMPTS = 2;
 
     private final long start;
     private final int size;
@@ -35,23 +36,23 @@ public final class Segment {
     private volatile boolean retired;
     private volatile Path file;
 
-    /** For those who write it, and bring it to the disk. */
-    private final SharedFile written;
+    /** The channel for writes and flushes. */
+    private final SharedFile writeFile;
 
-    /** For those who read: what happens to them must not look to the others as if the disk had failed. */
-    private final SharedFile read;
+    /** Readers have their own channel, so that their failures do not look like a disk failure to writers. */
+    private final SharedFile readFile;
 
-    /** Index up to which the disk has room for what comes; the writer's alone. */
+    /** The index up to which disk space is allocated. Used only by the writer. */
     private int reserved;
 
     private Segment(Path file, long start, int size, FileChannel channel) throws IOException {
         this.file = file;
         this.start = start;
         this.size = size;
-        this.written = new SharedFile(channel);
+        this.writeFile = new SharedFile(channel);
         this.map = channel.map(FileChannel.MapMode.READ_WRITE, 0, size);
-        // At once: later the file may have no name, or the process no descriptor left.
-        this.read = new SharedFile(FileChannel.open(file, StandardOpenOption.READ));
+        // Opened at once, because later the file may be unlinked or the process may be out of descriptors.
+        this.readFile = new SharedFile(FileChannel.open(file, StandardOpenOption.READ));
     }
 
     /** The name of the segment that begins at an offset. */
@@ -59,9 +60,9 @@ public final class Segment {
         return String.format("%020d", start);
     }
 
-    /** Opens a segment, created with nothing but zeros when there is none, extended with zeros when it is shorter. */
-    public static Segment open(Path folder, long start, int size) throws IOException {
-        Path file = folder.resolve(name(start));
+    /** Opens a segment. A missing file is created, and a short one is extended, with zeros. */
+    public static Segment open(Path directory, long start, int size) throws IOException {
+        Path file = directory.resolve(name(start));
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
@@ -83,7 +84,7 @@ public final class Segment {
         return start;
     }
 
-    /** The offset behind the last byte. */
+    /** The offset after the last byte. */
     public long end() {
         return start + size;
     }
@@ -97,12 +98,12 @@ public final class Segment {
         return map;
     }
 
-    /** Where an offset of the log is in {@link #map()}. */
+    /** Converts a log offset to an index in {@link #map()}. */
     public int index(long offset) {
         return (int) (offset - start);
     }
 
-    /** Keeps the mapping usable until {@link #release()}; false when it is gone already. */
+    /** Keeps the mapping usable until {@link #release()}. Returns false if the segment is already freed. */
     public boolean retain() {
         int now = holders.get();
         while (now > 0) {
@@ -123,7 +124,7 @@ public final class Segment {
         holders.decrementAndGet();
     }
 
-    /** Lets go of it for good; it may still be held by readers, see {@link #isFree()}. */
+    /** Releases the log's own reference. Readers may still hold the segment; see {@link #isFree()}. */
     void retire() {
         if (!retired) {
             retired = true;
@@ -131,7 +132,7 @@ public final class Segment {
         }
     }
 
-    /** Whether it was given up and nobody reads it any more. */
+    /** Whether the segment is retired and has no readers. */
     public boolean isFree() {
         return retired && holders.get() == 0;
     }
@@ -152,14 +153,14 @@ public final class Segment {
         }
     }
 
-    /** Writes bytes, which the mapping has at once: both are the same pages of the system's cache. */
+    /** Writes bytes. They are visible in the mapping at once, because both use the same page cache. */
     public void write(ByteBuffer bytes, int at) throws IOException {
         FileWrites.write(channel(), bytes, at);
     }
 
     /**
-     * Writes records at the end of the log while readers use the mapping. A full disk may take a part of them, which is
-     * overwritten with zeros, so that recovery does not find records that were refused.
+     * Writes records at the end of the log while readers use the mapping. A full disk may accept a part of them, which
+     * is overwritten with zeros, so that recovery does not find records that were refused.
      */
     public void append(ByteBuffer bytes, int at) throws IOException {
         int length = bytes.remaining();
@@ -172,14 +173,14 @@ public final class Segment {
             try {
                 writeZeros(at, at + length);
             } catch (IOException second) {
-                // Expected on a full disk, once the zeros have covered all that it took.
+                // Expected on a full disk, once the zeros have covered all that was written.
                 failure.addSuppressed(second);
             }
             throw failure;
         }
     }
 
-    /** Writes bytes at the end of the log. A failed write leaves nothing that recovery could take for records. */
+    /** Writes bytes at the end of the log. A failed write leaves nothing that recovery could mistake for records. */
     public void writeOrClear(ByteBuffer bytes, int at) throws IOException {
         try {
             write(bytes, at);
@@ -190,41 +191,41 @@ public final class Segment {
     }
 
     /**
-     * Has the system read bytes into memory, where they are not there. To meet them first in the mapping would not only keep
-     * this thread waiting: one that waits there holds up every garbage collection, and with it all others.
+     * Loads a range into the page cache. A page fault in the mapping would block more than this thread: it delays every
+     * garbage collection, and with it all other threads.
      *
-     * @return false when the disk cannot read them
+     * @return false if the range is unreadable
      * @throws IOException as {@link #read}
      */
     public boolean load(int from, int bytes) throws IOException {
         int end = from + Math.min(size - from, bytes);
-        return ask(file -> FileReads.load(file, from, end));
+        return tryRead(file -> FileReads.load(file, from, end));
     }
 
     /**
-     * Fills a buffer by system calls, as far as the segment goes.
+     * Fills a buffer with system calls, up to the end of the segment.
      *
-     * @return false when the disk cannot read this place, time and again, and is there for others
-     * @throws IOException when it may be gone: messages are not passed over for that
+     * @return false if this range is repeatedly unreadable while the rest of the disk works
+     * @throws IOException if the whole disk may have failed; messages must not be skipped for that
      */
     public boolean read(ByteBuffer into, int at) throws IOException {
         int begin = into.position();
-        return ask(file -> fill(file, into.position(begin), at));
+        return tryRead(file -> fill(file, into.position(begin), at));
     }
 
-    /** What is read of a file. */
+    /** A read from the file. */
     @FunctionalInterface
-    private interface Question {
-        void ask(FileChannel file) throws IOException;
+    private interface ReadOperation {
+        void run(FileChannel file) throws IOException;
     }
 
-    private boolean ask(Question question) throws IOException {
-        int left = READS;
+    private boolean tryRead(ReadOperation operation) throws IOException {
+        int left = READ_ATTEMPTS;
         while (left > 0) {
-            // A file that cannot be opened says nothing about a place in it.
-            FileChannel channel = read.open(file);
+            // A failure to open the file does not mean that this range is unreadable.
+            FileChannel channel = readFile.open(file);
             try {
-                question.ask(channel);
+                operation.run(channel);
                 return true;
             } catch (ClosedChannelException closed) {
                 if (Thread.currentThread().isInterrupted()) {
@@ -250,12 +251,12 @@ public final class Segment {
         }
     }
 
-    /** Brings to the disk what was written. */
+    /** Flushes the written data. */
     public void sync() throws IOException {
         channel().force(false);
     }
 
-    /** Makes all bytes from an index on zeros, on the disk too. Nobody may use the mapping meanwhile. */
+    /** Durably zeroes all bytes from an index on. The mapping must not be used meanwhile. */
     void clearFrom(int at) throws IOException {
         channel().truncate(at);
         if (at < size) {
@@ -266,9 +267,9 @@ public final class Segment {
     }
 
     /**
-     * Gives space back, from the end, and deletes the file with the last of it; nobody may read the mapping any more.
+     * Frees space from the end, and deletes the file once it is empty. The mapping must no longer be read.
      *
-     * @return whether there is more
+     * @return whether bytes remain
      */
     public boolean shrink(long bytes) throws IOException {
         long left = FileDeleter.shrink(channel(), bytes);
@@ -283,24 +284,24 @@ public final class Segment {
         Files.deleteIfExists(file);
     }
 
-    /** Gives the file another place on the same disk. */
-    public void rename(Path place) throws IOException {
-        Files.move(file, place, StandardCopyOption.ATOMIC_MOVE);
-        file = place;
+    /** Moves the file to another path on the same disk. */
+    public void rename(Path target) throws IOException {
+        Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+        file = target;
     }
 
-    /** Gives the file another place; it is not used any more. */
-    public void moveTo(Path place) throws IOException {
+    /** Closes the file and moves it to another path. */
+    public void moveTo(Path target) throws IOException {
         close();
-        Files.move(file, place);
+        Files.move(file, target);
     }
 
     public void close() throws IOException {
-        written.close();
-        read.close();
+        writeFile.close();
+        readFile.close();
     }
 
     private FileChannel channel() throws IOException {
-        return written.open(file);
+        return writeFile.open(file);
     }
 }

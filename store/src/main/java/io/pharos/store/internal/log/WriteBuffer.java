@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Records on their way to the disk: consecutive bytes of one segment, written in one go. Guarded by the writer's lock until
- * the group commit takes it, and then that thread's alone until it is given back.
+ * Buffers consecutive records of one segment for a single write. Guarded by the writer's lock until the group commit
+ * takes it, and then confined to that thread until it is returned.
  */
 public final class WriteBuffer {
     private final ByteBuffer bytes;
@@ -20,7 +20,7 @@ public final class WriteBuffer {
         this.end = from;
     }
 
-    /** Begins anew elsewhere. */
+    /** Resets the buffer for another position. */
     public WriteBuffer restart(Segment other, long offset) {
         segment = other;
         from = offset;
@@ -32,7 +32,7 @@ public final class WriteBuffer {
         return segment == other && end == offset && offset + size - from <= bytes.capacity();
     }
 
-    /** To be written at {@link #index}. */
+    /** The buffer into which records are encoded, at {@link #index}. */
     public ByteBuffer bytes() {
         return bytes;
     }
@@ -41,7 +41,7 @@ public final class WriteBuffer {
         return (int) (offset - from);
     }
 
-    /** Takes what was written behind the last record as more of them. */
+    /** Adds the bytes that were encoded after the last record. */
     public void add(int size) {
         end += size;
     }
@@ -59,7 +59,7 @@ public final class WriteBuffer {
         segment.append(bytes.slice(0, (int) (end - from)), segment.index(from));
     }
 
-    /** Hands all bytes to the system; they are on the disk after {@link Segment#sync()}. */
+    /** Writes all bytes to the page cache. They are on disk after {@link Segment#sync()}. */
     public void write() throws IOException {
         segment.write(bytes.slice(0, (int) (end - from)), segment.index(from));
     }

@@ -229,7 +229,8 @@ final class S3ObjectStore implements ObjectStore {
             return Optional.of(new ObjectInfo(
                     key, head.contentLength(), head.lastModified().toEpochMilli()));
         } catch (AwsServiceException failure) {
-            // A response to HEAD has no error code. A listing tells a missing object from a wrong bucket or credential.
+            // A response to HEAD has no error code. A listing distinguishes a missing object from a wrong bucket or
+            // credential.
             if (failure.statusCode() < 500) {
                 var unused = call(
                         "reading",

@@ -11,36 +11,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index of one queue: for each message, in the order of queue offsets, where it is in the log. The newest entries
- * are in memory until {@link #write} takes them to their file, which happens only when their messages are on the disk: a
- * file never has an entry whose message a crash could take.
+ * The index of one queue: the commit log position of each message, in queue offset order. The newest entries stay in
+ * memory until {@link #write} writes them to their file. That happens only after their messages are flushed, so a file
+ * never has an entry whose message a crash could lose.
  *
- * <p>An entry has 20 bytes: physical offset 8, size 4, tags code 8, as the original's. Thread-safe; appending is the log's
- * writer's alone, and changing the files that of one thread at a time. The log's writer holds up all that is sent, so
- * nobody waits for the disk with this locked, but when a queue is opened.
+ * <p>An entry has 20 bytes, as in Apache RocketMQ: physical offset 8, size 4, tags code 8. Thread-safe. Only the log
+ * writer appends, and one thread at a time changes the files. All sends wait for the log writer, so no disk I/O happens
+ * under this lock, except when a queue is opened.
  */
 public final class ConsumeQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumeQueue.class);
     private static final int ENTRY = Entries.BYTES;
-    private static final int FIRST_TAIL = 8 * ENTRY;
-    private static final int LARGEST_IDLE_TAIL = 64 * ENTRY;
+    private static final int INITIAL_TAIL_BYTES = 8 * ENTRY;
+    private static final int MAX_IDLE_TAIL_BYTES = 64 * ENTRY;
     private static final int BLOCK = 512;
 
     private final QueueKey name;
     private final int fileEntries;
     private final QueueFiles files;
 
-    /** Entries of all queues that are in memory only. */
+    /** Counts the entries of all queues that are only in memory. */
     private final AtomicLong inMemory;
 
     /** Entries from {@link #written} on, big-endian; guarded by this. */
-    private ByteBuffer tail = ByteBuffer.allocate(FIRST_TAIL);
+    private ByteBuffer tail = ByteBuffer.allocate(INITIAL_TAIL_BYTES);
 
-    /** What {@link #endAtStart()} gives. */
+    /** See {@link #endAtStart()}. */
     private volatile long endAtStart;
 
-    /** Whether it was said that there are entries in memory only; guarded by this. */
-    private boolean listed;
+    /** Whether the queue is registered as having entries that are only in memory; guarded by this. */
+    private boolean isRegistered;
 
     /** Offset of the first entry that is in memory only; guarded by this. */
     private long written;
@@ -48,7 +48,7 @@ public final class ConsumeQueue {
     /** Offset of the next entry. */
     private volatile long next;
 
-    /** Offset behind the last entry that consumers may know of. */
+    /** Offset after the last entry that is visible to consumers. */
     private volatile long readable;
 
     /** Offset of the first entry that a file has. */
@@ -56,27 +56,27 @@ public final class ConsumeQueue {
 
     private volatile Minimum minimum = new Minimum(-1, 0, -1);
 
-    /** Where in the log the first message is whose entry was written and may not be on the disk. */
+    /** The log offset of the first message whose entry was written but may not be flushed. */
     private long unsyncedFrom = Long.MAX_VALUE;
 
-    /** Offset behind the last entry that is on the disk. */
+    /** Offset after the last flushed entry. */
     private volatile long synced;
 
-    /** Whether a file lacks entries that it had: what is written from then on is not vouched for. */
+    /** Whether a file has lost entries. Checkpoints do not cover anything that is written afterwards. */
     private boolean lost;
 
-    private volatile boolean dead;
+    private volatile boolean deleted;
 
     /**
-     * A queue without entries.
+     * Creates an empty queue.
      *
-     * @param inMemory counts the entries of all queues that are in memory only
+     * @param inMemory counts the entries of all queues that are only in memory
      */
-    public ConsumeQueue(QueueKey name, Path folder, int fileEntries, OpenFiles openFiles, AtomicLong inMemory) {
+    public ConsumeQueue(QueueKey name, Path directory, int fileEntries, OpenFiles openFiles, AtomicLong inMemory) {
         this.name = name;
         this.fileEntries = fileEntries;
         this.inMemory = inMemory;
-        files = new QueueFiles(folder, fileEntries, openFiles);
+        files = new QueueFiles(directory, fileEntries, openFiles);
     }
 
     public QueueKey name() {
@@ -93,7 +93,7 @@ public final class ConsumeQueue {
         return first;
     }
 
-    /** Offset behind the last message that may be read. */
+    /** Offset after the last readable message. */
     public long readable() {
         return readable;
     }
@@ -130,42 +130,42 @@ public final class ConsumeQueue {
         return firstAtOrAfter(physical, first).physical >= 0;
     }
 
-    /** Where in the log the message of the first entry is or was; negative without messages. */
+    /** The log offset that the first entry's message has or had; negative without messages. */
     long firstPhysical() throws IOException {
         return firstAtOrAfter(0, first).physical;
     }
 
-    /** Offset of the first message that came since the store was opened, whenever that was or will be. */
+    /** Offset of the first message that was or will be stored after the store was opened. */
     public long endAtStart() {
         return endAtStart;
     }
 
-    /** What comes from now on has come since the store was opened. */
+    /** Records the current end as {@link #endAtStart()}. */
     public void start() {
         endAtStart = next;
     }
 
-    /** Offset behind the last entry that no crash takes. */
+    /** Offset after the last entry that survives any crash. */
     public long synced() {
         return synced;
     }
 
-    /** What it has on the disk. */
+    /** The range of entries on disk. */
     Queues.Extent extent() {
         Queues.Extent extent = new Queues.Extent(first, synced);
-        return isDamaged() ? extent.damaged() : extent;
+        return isCorrupt() ? extent.asCorrupt() : extent;
     }
 
-    /** Its files lack something for good: the next start has to build them again. */
-    public void damage() {
-        files.damage();
+    /** Marks the files as permanently incomplete, so that the next startup rebuilds them. */
+    public void markCorrupt() {
+        files.markCorrupt();
     }
 
-    public boolean isDamaged() {
-        return files.isDamaged();
+    public boolean isCorrupt() {
+        return files.isCorrupt();
     }
 
-    /** Begins with what the files have, found by looking for their last entry. */
+    /** Initializes the queue by searching its files for the last entry. */
     public void loadFromFiles() throws IOException {
         List<Long> starts = files.starts();
         if (starts.isEmpty()) {
@@ -174,7 +174,7 @@ public final class ConsumeQueue {
         }
         int last = starts.size() - 1;
         long end = starts.get(last);
-        // A last file without any entry may stand behind one that is not full.
+        // An empty last file may follow one that is not full.
         while (last >= 0) {
             end = lastEntry(starts.get(last));
             if (end > starts.get(last)) {
@@ -187,7 +187,7 @@ public final class ConsumeQueue {
         minimum = Minimum.UNKNOWN;
     }
 
-    /** Begins without any entry. */
+    /** Makes the queue empty, starting at an offset. */
     public synchronized void begin(long offset) {
         first = offset;
         next = offset;
@@ -198,13 +198,13 @@ public final class ConsumeQueue {
         keep(0);
     }
 
-    /** Forgets the newest entries in memory, but for a number of them. */
+    /** Keeps the given number of entries in memory, and drops the newer ones. */
     private void keep(int entries) {
         inMemory.addAndGet(entries - tail.position() / ENTRY);
         tail.position(entries * ENTRY);
     }
 
-    /** Makes room in memory, so that as many entries can be added without fail. */
+    /** Reserves memory, so that adding this many entries cannot fail. */
     public synchronized void ensureCapacity(int entries) {
         if (tail.remaining() < entries * ENTRY) {
             ByteBuffer larger = ByteBuffer.allocate(Math.max(tail.capacity() * 2, tail.position() + entries * ENTRY));
@@ -217,7 +217,7 @@ public final class ConsumeQueue {
     /**
      * Adds the entry of the next message.
      *
-     * @return whether nobody knows yet that this queue has to be written
+     * @return whether the caller must register this queue for writing
      */
     public synchronized boolean append(long physical, int size, long tagsCode) {
         ensureCapacity(1);
@@ -225,7 +225,7 @@ public final class ConsumeQueue {
         return added(1);
     }
 
-    /** As the other, for records that start at an offset of the log. */
+    /** Adds the entries of records that start at a log offset. Returns as {@link #append(long, int, long)}. */
     synchronized boolean append(PendingRecords records, long physical, long storeMillis) {
         ensureCapacity(records.count());
         int entries = 0;
@@ -243,17 +243,17 @@ public final class ConsumeQueue {
     private synchronized boolean added(int entries) {
         next = next + entries;
         inMemory.addAndGet(entries);
-        boolean news = !listed;
-        listed = true;
-        return news;
+        boolean needsRegistration = !isRegistered;
+        isRegistered = true;
+        return needsRegistration;
     }
 
     /**
      * Reads entries.
      *
-     * @param from queue offset, at or behind {@link #first()}
-     * @param to behind the last entry wanted
-     * @param into takes as many as there are and it has room for
+     * @param from a queue offset at or after {@link #first()}
+     * @param to the offset after the last entry to read
+     * @param into receives as many entries as exist and fit
      */
     public void read(long from, long to, Entries into) throws IOException {
         ByteBuffer target = into.begin(from);
@@ -271,7 +271,7 @@ public final class ConsumeQueue {
         while (at < inFiles) {
             long end = Math.min(inFiles, files.end(at));
             if (!files.read(at, (int) (end - at), target)) {
-                // A file that is not there: whoever asked sees fewer entries than it could have.
+                // The file is missing, so the caller gets fewer entries than it requested.
                 into.end();
                 return;
             }
@@ -282,8 +282,8 @@ public final class ConsumeQueue {
     }
 
     /**
-     * Offset of the first entry of a message that the log still has; the next offset when there is none. Looks for it where
-     * the log has lost the one that was the first.
+     * Returns the offset of the first message that the log still has, or the next offset if there is none. Searches
+     * again only if the log no longer has the previous first message.
      */
     public long min(long logStart) throws IOException {
         Minimum known = minimum;
@@ -291,7 +291,7 @@ public final class ConsumeQueue {
             long from = known.offset;
             long before;
             do {
-                // Files that are deleted meanwhile look like the queue's end.
+                // Files that are deleted during the search look like the end of the queue.
                 before = first;
                 known = firstAtOrAfter(logStart, Math.max(before, from));
             } while (before != first);
@@ -300,12 +300,15 @@ public final class ConsumeQueue {
         return known.offset;
     }
 
-    /** What {@link #min} gave last, without a look at the disk; negative when nobody has asked yet. */
+    /** The last result of {@link #min}, without disk I/O; negative if it has not been computed yet. */
     public long lastMin() {
         return minimum.offset;
     }
 
-    /** The first offset from one on whose message is at or behind an offset of the log, or may be: its entry is lost. */
+    /**
+     * Finds the first entry from {@code from} on whose message is at or after a log offset. A lost entry may be, and
+     * counts.
+     */
     private Minimum firstAtOrAfter(long physical, long from) throws IOException {
         Entries block = new Entries(BLOCK);
         long end = next;
@@ -323,52 +326,52 @@ public final class ConsumeQueue {
     }
 
     /**
-     * Takes entries in memory to their files.
+     * Writes entries from memory to their files.
      *
-     * @param before only entries of messages that are before this offset of the log
+     * @param before only entries of messages before this log offset are written
      */
     public void write(long before) throws IOException {
         for (ByteBuffer part = ready(before); part.hasRemaining(); part = ready(before)) {
             int entries = part.remaining() / ENTRY;
-            if (!dead) {
+            if (!deleted) {
                 unsyncedFrom = Math.min(unsyncedFrom, firstMessage(part));
                 if (written == first) {
-                    // Whatever the file has: a full disk or a loss of power may have left half of it.
+                    // Even if the file exists: a full disk or a power failure may have left only part of the filler.
                     files.fillBefore(first);
                 }
                 files.write(written, part);
                 if (written + entries == files.end(written)) {
-                    // Nobody comes back to a full file but readers.
+                    // Only readers return to a full file, so it is flushed now.
                     force(written);
-                    files.syncFolder();
+                    files.syncDirectory();
                 }
             }
             drop(entries);
         }
     }
 
-    /** The entries in memory that may be written next, of one file; they stay as they are until they are dropped. */
+    /** Returns the next entries to write, all for one file. They do not change until they are dropped. */
     private synchronized ByteBuffer ready(long before) {
-        int most = (int) Math.min(tail.position(), (files.end(written) - written) * ENTRY);
+        int maxBytes = (int) Math.min(tail.position(), (files.end(written) - written) * ENTRY);
         int end = 0;
-        while (end < most && (dead || tail.getLong(end) < before)) {
+        while (end < maxBytes && (deleted || tail.getLong(end) < before)) {
             end += ENTRY;
         }
         return tail.slice(0, end);
     }
 
-    /** Forgets the first entries in memory, which a file has now. */
+    /** Drops the first entries from memory after they have been written. */
     private synchronized void drop(int entries) {
         tail.flip().position(entries * ENTRY);
         tail.compact();
         written += entries;
         inMemory.addAndGet(-entries);
-        if (tail.capacity() > LARGEST_IDLE_TAIL && tail.position() == 0) {
-            tail = ByteBuffer.allocate(FIRST_TAIL);
+        if (tail.capacity() > MAX_IDLE_TAIL_BYTES && tail.position() == 0) {
+            tail = ByteBuffer.allocate(INITIAL_TAIL_BYTES);
         }
     }
 
-    /** Where in the log the first message of some entries is; MAX when all are holes. */
+    /** The log offset of the first message in some entries; {@link Long#MAX_VALUE} if all are holes. */
     private static long firstMessage(ByteBuffer entries) {
         for (int at = 0; at < entries.limit(); at += ENTRY) {
             if (entries.getInt(at + Long.BYTES) != Entries.HOLE) {
@@ -378,23 +381,24 @@ public final class ConsumeQueue {
         return Long.MAX_VALUE;
     }
 
-    /** Whether all entries are in files; from now on the next one is news again. */
+    /** Whether all entries are in files. If so, the next append registers the queue for writing again. */
     synchronized boolean isWritten() {
-        listed = !dead && tail.position() > 0;
-        return !listed;
+        isRegistered = !deleted && tail.position() > 0;
+        return !isRegistered;
     }
 
     /**
-     * Brings to the disk what was written.
+     * Flushes the written entries.
      *
-     * @param folders takes the topic's when that may have got this queue's, to be brought to the disk too
+     * @param directories receives the topic's directory if it must be flushed too, because this queue's directory may
+     *     be new
      */
-    public void sync(Set<Path> folders) throws IOException {
-        if (synced == written || dead || lost) {
+    public void sync(Set<Path> directories) throws IOException {
+        if (synced == written || deleted || lost) {
             return;
         }
         force(Math.max(first, written - 1));
-        files.syncNames(folders);
+        files.syncNames(directories);
         if (!lost) {
             unsyncedFrom = Long.MAX_VALUE;
             synced = written;
@@ -402,30 +406,30 @@ public final class ConsumeQueue {
     }
 
     /**
-     * Vouches no more for an entry that a file has, nor for those behind it, until the next {@link #sync}: whoever wrote them may
-     * have been killed before he brought them to the disk.
+     * Treats a written entry and all later ones as unflushed until the next {@link #sync}, because the process that
+     * wrote them may have been killed before it flushed them.
      *
-     * @param physical where its message is in the log
+     * @param physical the log offset of the entry's message
      */
-    public void doubt(long offset, long physical) throws IOException {
+    public void markUnsynced(long offset, long physical) throws IOException {
         if (offset < first || offset >= synced) {
             return;
         }
         synced = offset;
         unsyncedFrom = Math.min(unsyncedFrom, physical);
-        files.doubtNames();
+        files.markNamesUnsynced();
         if (written == files.start(written)) {
-            // As when it was filled: nobody comes back to it.
+            // As after the write that filled the file: no later flush covers it.
             force(written - 1);
-            files.syncFolder();
+            files.syncDirectory();
         }
     }
 
-    /** Brings a file to the disk; what the disk has refused once, the system may have dropped since. */
+    /** Flushes a file. After a failed flush, checks whether the kernel has dropped entries. */
     private void force(long offset) throws IOException {
-        boolean again = files.isDoubtful(offset);
+        boolean isRetry = files.hasFailedFlush(offset);
         files.force(offset);
-        if (again
+        if (isRetry
                 && !lost
                 && lacksEntries(Math.max(synced, files.start(offset)), Math.min(written, files.end(offset)))) {
             lost = true;
@@ -449,16 +453,16 @@ public final class ConsumeQueue {
         return false;
     }
 
-    /** Where in the log the first message is whose entry a crash may take; MAX when there is none. */
+    /** The log offset of the first message whose entry a crash may lose; {@link Long#MAX_VALUE} if there is none. */
     public synchronized long unsyncedFrom() {
-        if (dead) {
+        if (deleted) {
             return Long.MAX_VALUE;
         }
         return Math.min(unsyncedFrom, firstMessage(tail.slice(0, tail.position())));
     }
 
     /**
-     * Forgets the entries from an offset on, in the files too, so that nobody takes them for good later.
+     * Removes the entries from an offset on, also from the files, so that they are not mistaken for valid ones later.
      *
      * @param offset not before {@link #first()}
      */
@@ -467,7 +471,7 @@ public final class ConsumeQueue {
             if (start >= offset && start > first) {
                 files.delete(start);
             } else if (start + fileEntries > offset) {
-                files.cut(Math.max(start, offset));
+                files.truncate(Math.max(start, offset));
             }
         }
         if (offset < written) {
@@ -486,8 +490,8 @@ public final class ConsumeQueue {
         minimum = Minimum.UNKNOWN;
     }
 
-    /** Forgets all entries, in the files too; the next has offset 0. */
-    public void beginAnew() throws IOException {
+    /** Removes all entries and files. The next entry has offset 0. */
+    public void clear() throws IOException {
         files.deleteAll();
         begin(0);
     }
@@ -508,12 +512,12 @@ public final class ConsumeQueue {
 
     /** Whether its topic was deleted. */
     public boolean isDeleted() {
-        return dead;
+        return deleted;
     }
 
-    /** Its topic is deleted: no message comes any more, and nothing is written. */
+    /** Marks the topic as deleted: no more messages arrive, and nothing is written. */
     void markDeleted() {
-        dead = true;
+        deleted = true;
     }
 
     /** Deletes the files. */
@@ -522,16 +526,16 @@ public final class ConsumeQueue {
         files.deleteAll();
     }
 
-    /** Lets go of the open file; it is opened again when needed. */
+    /** Closes the open file. It is reopened when needed. */
     void closeFile() {
         files.close();
     }
 
     /**
-     * Whether files are missing, or the end of them. The first may have gone with their messages, and more may have come, since it
-     * was noted what there is.
+     * Whether files, or the end of the last one, are missing. Since the extent was recorded, retention may have deleted
+     * the first files, and more may have been added.
      *
-     * @param known entries that there were; not empty
+     * @param known the recorded range of entries; not empty
      * @param logStart offset of the log's first byte
      */
     boolean lacksFiles(Queues.Extent known, long logStart) throws IOException {
@@ -545,11 +549,11 @@ public final class ConsumeQueue {
         if (hasGap || (begin <= last && lastEntry(files.start(last)) <= last)) {
             return true;
         }
-        return begin > known.first() && (logStart == 0 || isBehind(begin, logStart));
+        return begin > known.first() && (logStart == 0 || isAfterLogStart(begin, logStart));
     }
 
-    /** Whether the message of an entry in a file is behind the log's first one: then the one before it may be there too. */
-    private boolean isBehind(long offset, long logStart) throws IOException {
+    /** Whether an entry's message is after the log's first one, so that the log may still have its predecessor. */
+    private boolean isAfterLogStart(long offset, long logStart) throws IOException {
         ByteBuffer one = ByteBuffer.allocate(ENTRY);
         return files.read(offset, 1, one) && one.getLong(0) > logStart;
     }
@@ -560,7 +564,9 @@ public final class ConsumeQueue {
         return files.read(offset, 1, one) && one.getInt(Long.BYTES) > 0;
     }
 
-    /** Offset behind the last entry of a file: entries have a size, what follows them has none. */
+    /**
+     * Returns the offset after a file's last entry. Entries have a positive size; the unused space after them has none.
+     */
     private long lastEntry(long start) throws IOException {
         long low = start;
         long high = start + fileEntries;
@@ -578,8 +584,8 @@ public final class ConsumeQueue {
     /**
      * The first offset with a message.
      *
-     * @param logStart where the log began when it was looked for
-     * @param physical where its message is in the log; negative when there was none
+     * @param logStart the start of the log at the time of the search
+     * @param physical the log offset of the message; negative if there was none
      */
     private record Minimum(long logStart, long offset, long physical) {
         static final Minimum UNKNOWN = new Minimum(-1, -1, -1);

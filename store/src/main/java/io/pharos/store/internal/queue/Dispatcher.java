@@ -85,11 +85,11 @@ public final class Dispatcher {
                 misplaced(one.physical(0));
             }
             // The topic was deleted and created again.
-            queue.beginAnew();
+            queue.clear();
         }
         if (offset < queue.next()) {
             if (agrees(queue, record)) {
-                queues.doubt(queue, offset, record.physicalOffset());
+                queues.markUnsynced(queue, offset, record.physicalOffset());
                 return false;
             }
             if (offset > 0 && one.count() == 1 && !one.isHole(0) && queues.matchesLog(queue.name(), one)) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /** Some consecutive entries of a consume queue, read for one request. Not thread-safe; may be filled again. */
 public final class Entries {
-    /** Size that says that there is no message: the original's filler. */
+    /** The size that marks an entry without a message: Apache RocketMQ's filler. */
     public static final int HOLE = Integer.MAX_VALUE;
 
     /** Size of an entry. */
@@ -13,20 +13,20 @@ public final class Entries {
     private final ByteBuffer bytes;
     private long from;
 
-    /** Room for a number of entries. */
-    public Entries(int most) {
-        bytes = ByteBuffer.allocate(most * BYTES);
+    /** Allocates space for a number of entries. */
+    public Entries(int maxEntries) {
+        bytes = ByteBuffer.allocate(maxEntries * BYTES);
         bytes.limit(0);
     }
 
-    /** Begins anew at a queue offset; what is put follows. */
+    /** Clears the entries, and returns the buffer to fill with those from a queue offset on. */
     public ByteBuffer begin(long offset) {
         from = offset;
         bytes.clear();
         return bytes;
     }
 
-    /** Nothing more is put. */
+    /** Ends the filling. */
     public void end() {
         bytes.flip();
     }
@@ -35,12 +35,12 @@ public final class Entries {
         return bytes.limit() / BYTES;
     }
 
-    /** Queue offset of an entry, by its number from 0. */
+    /** Queue offset of an entry, by its zero-based index. */
     public long offset(int i) {
         return from + i;
     }
 
-    /** Where its message is in the log. */
+    /** The commit log offset of an entry's message. */
     public long physical(int i) {
         return bytes.getLong(i * BYTES);
     }
@@ -54,15 +54,15 @@ public final class Entries {
     }
 
     /**
-     * Whether the disk has lost the entry: no message and no hole is written like that.
+     * Whether an entry is corrupt: neither a message nor a hole is written like that.
      *
-     * @param logEnd offset of the log behind the last message
+     * @param logEnd the log offset after the last message
      */
     public boolean isLost(int i, long logEnd) {
         return size(i) <= 0 || (size(i) != HOLE && (physical(i) < 0 || physical(i) >= logEnd));
     }
 
-    /** Whether there is no message at this offset: it was lost to damage, or never there. */
+    /** Whether there is no message at this offset, because it was lost to corruption or never existed. */
     public boolean isHole(int i) {
         int size = size(i);
         return size <= 0 || size == HOLE;

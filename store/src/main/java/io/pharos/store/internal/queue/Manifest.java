@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Which queues there are and how far each goes at least: what tells a lost index from one that was never there, and
- * keeps offsets from beginning anew; and where in the log topics began anew. The file {@code queues}, one line per queue: topic,
- * queue, first and next offset as in {@link Queues.Extent}, between tabs; and one per topic that was deleted: topic and offset of
- * the log. Thread-safe once it was read.
+ * Records which queues exist and how far each reaches at least. That distinguishes a lost consume queue from one that
+ * never existed, and keeps offsets from restarting at 0. It also records the log offsets at which topics were deleted.
+ *
+ * <p>The file {@code queues} has tab-separated fields. Each queue has a line with topic, queue id, and first and next
+ * offset as in {@link Queues.Extent}. Each deleted topic has a line with topic and log offset. Thread-safe once it has
+ * been read.
  */
 public final class Manifest {
     private static final int QUEUE_FIELDS = 4;
@@ -28,9 +30,9 @@ public final class Manifest {
     }
 
     /**
-     * What it says.
+     * The content of the manifest.
      *
-     * @param begun offset of the log by topic: what lies before it belongs to a deleted topic of the name
+     * @param begun by topic, the log offset before which records belong to a deleted topic of the same name
      */
     public record Content(Map<QueueKey, Queues.Extent> queues, Map<String, Long> begun) {
         public static final Content NONE = new Content(Map.of(), Map.of());
@@ -41,7 +43,7 @@ public final class Manifest {
         }
     }
 
-    /** What was written last; nothing when it was never written or is damaged, which is told. */
+    /** Reads the last content. It is empty if the file was never written or is corrupt; corruption is reported. */
     public Content read(List<String> report) throws IOException {
         GenerationalFile.Loaded loaded = file.load();
         report.addAll(loaded.problems());
@@ -66,26 +68,26 @@ public final class Manifest {
     }
 
     /**
-     * Notes that the next start has to build a queue again, beside what was written last: whatever comes into its files from now
-     * on hides that.
+     * Adds to the last content that the next startup must rebuild a queue. Later writes to its files would hide the
+     * corruption.
      *
-     * @param extent what was known of it
+     * @param extent the last known extent of the queue
      */
     synchronized void persistCorrupt(QueueKey queue, Queues.Extent extent) throws IOException {
         Map<QueueKey, Queues.Extent> queues = new HashMap<>(last.queues());
-        queues.put(queue, extent.damaged());
+        queues.put(queue, extent.asCorrupt());
         write(new Content(queues, last.begun()));
     }
 
-    /** Notes where topics began anew, beside what was written last of the queues. */
+    /** Persists the log offsets at which topics were deleted, and keeps the last content for the queues. */
     public synchronized void persistTopicStarts(Map<String, Long> begun) throws IOException {
         write(new Content(last.queues(), begun));
     }
 
     /**
-     * Writes what there is to say, when that has changed.
+     * Writes the content if it has changed.
      *
-     * @param content asked with this locked, so that nothing which was noted before is taken back
+     * @param content called under this lock, so that no earlier update is undone
      */
     public synchronized void write(Supplier<Content> content) throws IOException {
         write(content.get());

@@ -7,19 +7,21 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Bounds how many consume queues have a file open: the one that was opened longest ago lets go of its own. Thread-safe. */
+/** Limits the number of consume queues with an open file, by closing the file that was opened first. Thread-safe. */
 public final class OpenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
 
-    private final int most;
+    private final int maxOpen;
     private final Map<QueueFiles, Boolean> queues = new LinkedHashMap<>();
     private volatile int size;
 
-    public OpenFiles(int most) {
-        this.most = most;
+    public OpenFiles(int maxOpen) {
+        this.maxOpen = maxOpen;
     }
 
-    /** A queue has opened a file. Called by the queue, which is locked: others must not be locked from here. */
+    /**
+     * Records that a queue has opened a file. The caller holds that queue's lock, so no other queue may be locked here.
+     */
     public void opened(QueueFiles queue) {
         synchronized (queues) {
             queues.remove(queue);
@@ -28,12 +30,12 @@ public final class OpenFiles {
         }
     }
 
-    /** Closes what is too much; called without any lock. */
+    /** Closes the files over the limit. Must be called without any lock. */
     public void trim() {
-        while (size > most) {
+        while (size > maxOpen) {
             QueueFiles eldest;
             synchronized (queues) {
-                if (queues.size() <= most) {
+                if (queues.size() <= maxOpen) {
                     return;
                 }
                 eldest = queues.keySet().iterator().next();

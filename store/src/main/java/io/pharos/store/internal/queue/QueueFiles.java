@@ -23,61 +23,61 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one consume queue, the original's: of a fixed length each, named by the offset of their first byte in 20
- * digits. Nothing is mapped, and at most one is open, so that a hundred thousand queues cost no address space and few
- * open files. Reading and closing are anybody's, the rest is for one thread at a time.
+ * The files of one consume queue, in Apache RocketMQ's format: each has a fixed length, and is named by the offset of
+ * its first byte in 20 digits. Nothing is mapped and at most one file is open, so that a hundred thousand queues cost
+ * no address space and few descriptors. Any thread may read and close; other methods are for one thread at a time.
  *
- * <p>No lock is held while the disk reads, writes or syncs: whoever uses the open file keeps it open until it is done.
+ * <p>No lock is held during a read, write or flush. A reference count keeps the file open while it is in use.
  */
 public final class QueueFiles {
     private static final Logger LOG = LoggerFactory.getLogger(QueueFiles.class);
     private static final int ENTRY = Entries.BYTES;
 
-    private final Path folder;
+    private final Path directory;
     private final int fileEntries;
     private final OpenFiles openFiles;
 
-    /** Replaced with this locked; read by anybody. */
+    /** Replaced under this lock; read by any thread. */
     private volatile @Nullable Open open;
 
-    /** Whether something is missing for good. */
-    private volatile boolean damaged;
+    /** Whether entries are permanently missing. */
+    private volatile boolean corrupt;
 
-    /** Whether files were created that their folder may forget. */
+    /** Whether files were created since the directory was last flushed. */
     private boolean created;
 
-    /** Where the file begins that the disk did not take when it was told to; negative for none. */
-    private long doubtful = -1;
+    /** The start of the file whose last flush failed; negative for none. */
+    private long failedFlushStart = -1;
 
-    public QueueFiles(Path folder, int fileEntries, OpenFiles openFiles) {
-        this.folder = folder;
+    public QueueFiles(Path directory, int fileEntries, OpenFiles openFiles) {
+        this.directory = directory;
         this.fileEntries = fileEntries;
         this.openFiles = openFiles;
     }
 
-    /** An open file; closed when the last who uses it lets go. */
+    /** An open file, which is closed when its last user releases it. */
     private record Open(long start, FileChannel channel, AtomicInteger users) {
         boolean retain() {
             return users.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
         }
     }
 
-    /** Offset of the first entry of the file that has an offset. */
+    /** Offset of the first entry in the file that holds an offset. */
     public long start(long offset) {
         return offset - offset % fileEntries;
     }
 
-    /** Offset behind the last entry that has room in the file that has an offset. */
+    /** Offset after the last entry that fits in the file that holds an offset. */
     public long end(long offset) {
         return start(offset) + fileEntries;
     }
 
-    /** Offsets at which the files begin, rising. */
+    /** The start offsets of the files, in ascending order. */
     List<Long> starts() throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(file -> file.matches("[0-9]{20}"))
                     .map(file -> Long.parseLong(file) / ENTRY)
@@ -89,8 +89,8 @@ public final class QueueFiles {
     /**
      * Reads entries of one file.
      *
-     * @param into takes them at its position
-     * @return false when there is no such file
+     * @param into receives them at its position
+     * @return false if the file does not exist
      */
     public boolean read(long from, int count, ByteBuffer into) throws IOException {
         int position = into.position();
@@ -101,7 +101,7 @@ public final class QueueFiles {
             if (Thread.currentThread().isInterrupted()) {
                 throw closed;
             }
-            // Another reader was interrupted, which closes the file under all.
+            // Another reader was interrupted, which closes the channel for all threads.
             return readOnce(from, count, into.limit(limit).position(position));
         }
     }
@@ -118,7 +118,7 @@ public final class QueueFiles {
             while (into.hasRemaining()) {
                 int read = file.channel.read(into, position);
                 if (read < 0) {
-                    // Shorter than it should be: what is missing was never there.
+                    // The file is too short. The missing part counts as never written.
                     into.put(new byte[into.remaining()]);
                 } else {
                     position += read;
@@ -138,7 +138,7 @@ public final class QueueFiles {
         }
     }
 
-    /** What helps against a place that cannot be read; one that the disk alone is to blame for is noted. */
+    /** Returns the remedy for a read failure. Marks the queue as corrupt if the rest of the disk works. */
     private String remedy(Path file, IOException unreadable) {
         try {
             DiskProbe.requireDisk(file, unreadable);
@@ -146,18 +146,18 @@ public final class QueueFiles {
             return "if this persists, stop the broker and delete the file's directory, which is"
                     + " rebuilt at the next startup";
         }
-        damaged = true;
+        corrupt = true;
         return "restart the broker to rebuild the queue from the whole commit log";
     }
 
-    /** Something is missing for good. */
-    public void damage() {
-        damaged = true;
+    /** Records that entries are permanently missing. */
+    public void markCorrupt() {
+        corrupt = true;
     }
 
-    /** Whether something is missing for good, or the disk cannot read it. */
-    public boolean isDamaged() {
-        return damaged;
+    /** Whether entries are permanently missing or unreadable. */
+    public boolean isCorrupt() {
+        return corrupt;
     }
 
     /** Writes entries of one file, created with its full length when there is none. */
@@ -170,7 +170,7 @@ public final class QueueFiles {
         }
     }
 
-    /** Marks the places of a file before its queue's first entry, as the original does. */
+    /** Writes fillers into the slots of a file before the queue's first entry, as Apache RocketMQ does. */
     void fillBefore(long first) throws IOException {
         ByteBuffer filler = ByteBuffer.allocate((int) (first - start(first)) * ENTRY);
         while (filler.hasRemaining()) {
@@ -179,51 +179,52 @@ public final class QueueFiles {
         write(start(first), filler.flip());
     }
 
-    /** Whether the disk did not take the file that has an offset when it was told to last. */
-    boolean isDoubtful(long offset) {
-        return doubtful == start(offset);
+    /** Whether the last flush of the file that holds an offset failed. */
+    boolean hasFailedFlush(long offset) {
+        return failedFlushStart == start(offset);
     }
 
-    /** Brings the file that has an offset to the disk; no later one is written before that has succeeded. */
+    /** Flushes the file that holds an offset. No later file is written until that has succeeded. */
     public void force(long offset) throws IOException {
         Open file = create(offset);
         try {
-            if (doubtful == file.start) {
-                FileWrites.writeAnew(file.channel, length());
+            if (failedFlushStart == file.start) {
+                FileWrites.rewrite(file.channel, length());
             }
-            doubtful = file.start;
+            failedFlushStart = file.start;
             file.channel.force(false);
-            doubtful = -1;
+            failedFlushStart = -1;
         } finally {
             release(file);
         }
     }
 
-    /** Brings the folder's names to the disk, so that it has no later file without the ones that are there. */
-    public void syncFolder() throws IOException {
-        FileOps.system().syncFolder(folder);
+    /** Flushes the directory, so that a crash cannot keep a later file and lose an existing one. */
+    public void syncDirectory() throws IOException {
+        FileOps.system().syncFolder(directory);
     }
 
-    /** Lets the next {@link #syncNames} bring them to the disk, whoever created the files. */
-    void doubtNames() {
+    /** Makes the next {@link #syncNames} flush the directory, even if another process created the files. */
+    void markNamesUnsynced() {
         created = true;
     }
 
     /**
-     * Brings the names of new files to the disk.
+     * Flushes the directory entries of new files.
      *
-     * @param folders takes the topic's folder when that may have got this queue's, to be brought to the disk too
+     * @param directories receives the topic's directory if it must be flushed too, because this queue's directory may
+     *     be new
      */
-    void syncNames(Set<Path> folders) throws IOException {
+    void syncNames(Set<Path> directories) throws IOException {
         if (created) {
-            syncFolder();
-            folders.add(folder.resolveSibling(""));
+            syncDirectory();
+            directories.add(directory.resolveSibling(""));
             created = false;
         }
     }
 
-    /** Makes an offset the end of the file that has it: zeros follow, on the disk too. */
-    public void cut(long offset) throws IOException {
+    /** Durably zeroes the file that holds an offset from that offset on. */
+    public void truncate(long offset) throws IOException {
         Open file = create(offset);
         try {
             file.channel.truncate((offset - file.start) * ENTRY);
@@ -236,39 +237,39 @@ public final class QueueFiles {
 
     /** Deletes the file that begins at an offset. */
     public synchronized void delete(long start) throws IOException {
-        Open there = open;
-        if (there != null && there.start == start) {
+        Open current = open;
+        if (current != null && current.start == start) {
             close();
         }
         Files.delete(path(start));
     }
 
-    /** Deletes all files and their folder, as {@link #deleteFolder}. */
+    /** Deletes all files and their directory; see {@link #deleteDirectory}. */
     synchronized void deleteAll() throws IOException {
         close();
         for (long start : starts()) {
             Files.delete(path(start));
         }
-        deleteFolder(folder);
-        damaged = false;
+        deleteDirectory(directory);
+        corrupt = false;
     }
 
-    /** Deletes a folder whose files are gone, for good; it stays when somebody else has put something into it. */
-    static void deleteFolder(Path folder) throws IOException {
+    /** Deletes a directory whose files have been deleted. It is kept, and flushed, if it contains unknown files. */
+    static void deleteDirectory(Path directory) throws IOException {
         try {
-            Files.deleteIfExists(folder);
-        } catch (DirectoryNotEmptyException strange) {
-            LOG.warn("queue or topic directory not deleted, it contains unknown files path=[{}]", folder);
-            FileOps.system().syncFolder(folder);
+            Files.deleteIfExists(directory);
+        } catch (DirectoryNotEmptyException notEmpty) {
+            LOG.warn("queue or topic directory not deleted, it contains unknown files path=[{}]", directory);
+            FileOps.system().syncFolder(directory);
         }
     }
 
-    /** Lets go of the open file; it is opened again when needed. */
+    /** Closes the open file. It is reopened when needed. */
     public synchronized void close() {
-        Open there = open;
+        Open current = open;
         open = null;
-        if (there != null) {
-            release(there);
+        if (current != null) {
+            release(current);
         }
     }
 
@@ -282,7 +283,7 @@ public final class QueueFiles {
         }
     }
 
-    /** The file that has an offset, created with its full length; to be released. */
+    /** Opens the file that holds an offset, creating it at full length if needed. The caller must release it. */
     private Open create(long offset) throws IOException {
         Open file = use(start(offset), true);
         if (file == null) {
@@ -292,8 +293,8 @@ public final class QueueFiles {
             long size = file.channel.size();
             if (size < length()) {
                 created |= size == 0;
-                // Entries were written to it before: somebody has deleted it.
-                damaged |= size == 0 && offset != file.start;
+                // Entries were written to this file earlier, so it was deleted from outside.
+                corrupt |= size == 0 && offset != file.start;
                 file.channel.write(ByteBuffer.allocate(1), length() - 1);
             }
             return file;
@@ -303,23 +304,25 @@ public final class QueueFiles {
         }
     }
 
-    /** The file that begins at an offset, to be released; null when there is none and none is to be created. */
+    /**
+     * Returns the file that starts at an offset, which the caller must release; null if it is missing and not created.
+     */
     private @Nullable Open use(long start, boolean create) throws IOException {
-        Open there = open;
-        if (there != null && there.start == start && there.channel.isOpen() && there.retain()) {
-            return there;
+        Open current = open;
+        if (current != null && current.start == start && current.channel.isOpen() && current.retain()) {
+            return current;
         }
         return open(start, create);
     }
 
     private synchronized @Nullable Open open(long start, boolean create) throws IOException {
-        Open there = open;
-        if (there != null && there.start == start && there.channel.isOpen() && there.retain()) {
-            return there;
+        Open current = open;
+        if (current != null && current.start == start && current.channel.isOpen() && current.retain()) {
+            return current;
         }
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
         if (create) {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         }
         FileChannel channel;
@@ -336,7 +339,7 @@ public final class QueueFiles {
     }
 
     private Path path(long start) {
-        return folder.resolve(Segment.name(start * ENTRY));
+        return directory.resolve(Segment.name(start * ENTRY));
     }
 
     private long length() {

@@ -8,33 +8,33 @@ public final class QueueSearch {
 
     private QueueSearch() {}
 
-    /** Says of messages where they are on some scale that rises with their offsets. */
+    /** Maps messages to values that rise with their queue offsets. */
     @FunctionalInterface
     public interface Scale {
-        /** Where the message of an entry is, which is no hole; negative when that is not known. */
+        /** Returns the value for an entry that is not a hole; negative if it is unknown. */
         long of(Entries entries, int i) throws IOException;
     }
 
-    /** An entry whose position on a scale is known. */
+    /** An entry whose value is known. */
     private record Probe(long offset, long value) {}
 
     /**
-     * Looks for an offset by what is known of its message.
+     * Finds a queue offset by the value of its message.
      *
      * @param from not before {@link ConsumeQueue#first()}; files that are deleted meanwhile look like the queue's end
-     * @param to where to end
-     * @param least position on the scale
-     * @return the first offset after all messages that are before that position; {@code to} when all are
+     * @param to the end of the range to search
+     * @param target the value to search for
+     * @return the first offset after all messages with a lower value; {@code to} if all values are lower
      */
-    public static long search(ConsumeQueue queue, long from, long to, long least, Scale scale) throws IOException {
+    public static long search(ConsumeQueue queue, long from, long to, long target, Scale scale) throws IOException {
         Entries block = new Entries(BLOCK);
         long low = from;
         long high = to;
         while (low < high) {
             long middle = (low + high) >>> 1;
-            // What is not known is as old as what stands after it.
+            // An entry with an unknown value counts as equal to the next known one.
             Probe probe = probe(queue, middle, high, scale, block);
-            if (probe.offset < high && probe.value < least) {
+            if (probe.offset < high && probe.value < target) {
                 low = probe.offset + 1;
             } else {
                 high = middle;
@@ -43,7 +43,9 @@ public final class QueueSearch {
         return low;
     }
 
-    /** The first entry from an offset on whose position is known; {@code to} and a negative position when there is none before it. */
+    /**
+     * Returns the first entry from an offset on whose value is known; {@code to} and a negative value if there is none.
+     */
     private static Probe probe(ConsumeQueue queue, long from, long to, Scale scale, Entries block) throws IOException {
         long at = from;
         while (at < to) {

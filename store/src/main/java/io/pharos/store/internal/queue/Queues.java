@@ -29,67 +29,70 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All consume queues. Those on the disk are opened when somebody asks for them. Thread-safe; whoever changes files holds
- * this locked, whoever appends or reads does not. To open a queue may cut its files: nobody else has it by then.
+ * All consume queues. Those on disk are opened on first use. Thread-safe: changes to files hold this lock, appends and
+ * reads do not. Opening a queue may truncate its files, but no other thread has the queue at that point.
  */
 public final class Queues {
-    /** Entries that are not left in memory until the next checkpoint: 10 MB. */
+    /** More entries than this (10 MB) are written to their files without waiting for the next checkpoint. */
     public static final int MANY_ENTRIES = 500_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Queues.class);
     private static final int MAX_OPEN_FILES = 1024;
 
-    private final Path folder;
+    private final Path directory;
     private final int fileEntries;
     private final CommitLog log;
     private final Manifest manifest;
     private final OpenFiles openFiles = new OpenFiles(MAX_OPEN_FILES);
     private final Map<String, Map<Integer, ConsumeQueue>> topics = new ConcurrentHashMap<>();
 
-    /** Queues of the manifest or the disk that nobody has opened yet. */
+    /** Queues in the manifest or on disk that have not been opened yet. */
     private final Map<QueueKey, Extent> unopened = new ConcurrentHashMap<>();
 
     private final Map<String, Integer> idLimitsAtStart = new ConcurrentHashMap<>();
 
-    /** Where in the log topics began anew: what lies before it belongs to deleted ones of their names. */
+    /** By topic, the log offset before which records belong to a deleted topic of the same name. */
     private final Map<String, Long> begun = new ConcurrentHashMap<>();
 
-    /** Queues of deleted topics whose files are still there; nothing of a new topic of the name is written before they are gone. */
-    private final Map<String, List<ConsumeQueue>> leaving = new ConcurrentHashMap<>();
+    /**
+     * Queues of deleted topics whose files still exist. A new topic of the same name is not written until they are
+     * gone.
+     */
+    private final Map<String, List<ConsumeQueue>> pendingDeletion = new ConcurrentHashMap<>();
 
     /** Queues with entries that are in memory only; each once. */
     private final ConcurrentLinkedQueue<ConsumeQueue> unwritten = new ConcurrentLinkedQueue<>();
 
-    /** Entries that are in memory only. */
+    /** The number of entries that are only in memory. */
     private final AtomicLong inMemory = new AtomicLong();
 
-    /** Queues with entries that a crash may take, in the order in which they got the first; guarded by this. */
+    /** Queues with unflushed entries, in the order of their first such entry; guarded by this. */
     private final Set<ConsumeQueue> unsynced = new LinkedHashSet<>();
 
-    /** Folders of topics whose new queues a crash may take; guarded by this. */
-    private final Set<Path> unsyncedFolders = new HashSet<>();
+    /** Topic directories with new queues that a crash may lose; guarded by this. */
+    private final Set<Path> unsyncedDirectories = new HashSet<>();
 
-    public Queues(Path folder, int fileEntries, CommitLog log, Manifest manifest) {
-        this.folder = folder;
+    public Queues(Path directory, int fileEntries, CommitLog log, Manifest manifest) {
+        this.directory = directory;
         this.fileEntries = fileEntries;
         this.log = log;
         this.manifest = manifest;
     }
 
     /**
-     * What is known of a queue on the disk.
+     * The range of a queue's entries on disk.
      *
-     * @param first offset of its first entry; negative when the next start has to build the queue again
-     * @param next offset behind its last, or further back; negative when nothing is known
+     * @param first offset of the first entry; negative if the next startup must rebuild the queue
+     * @param next offset after the last entry, or lower; negative if unknown
      */
     public record Extent(long first, long next) {
         public static final Extent UNKNOWN = new Extent(0, -1);
 
-        Extent damaged() {
+        Extent asCorrupt() {
             return new Extent(-1, Math.max(0, next));
         }
 
-        public boolean isDamaged() {
+        public boolean isCorrupt() {
             return first < 0;
         }
 
@@ -98,11 +101,11 @@ public final class Queues {
         }
 
         public boolean hasOldFiles(int fileEntries) {
-            return !isEmpty() && !isDamaged() && first / fileEntries < (next - 1) / fileEntries;
+            return !isEmpty() && !isCorrupt() && first / fileEntries < (next - 1) / fileEntries;
         }
     }
 
-    /** Takes over what an earlier run knew, and what else is on the disk, which is given. Opens nothing. */
+    /** Registers the queues of the manifest and those found on disk, and returns the latter. Opens nothing. */
     public Set<QueueKey> load(Manifest.Content manifest) throws IOException {
         Set<QueueKey> onDisk = new HashSet<>();
         eachOnDisk(onDisk::add);
@@ -124,11 +127,11 @@ public final class Queues {
             return queue;
         }
         QueueKey name = new QueueKey(topic, queueId);
-        // What is not unopened any more may have been opened since the first look.
+        // A queue that is no longer unopened may have been opened since the first check.
         return unopened.containsKey(name) ? findOrCreate(name) : inUse(topic, queueId);
     }
 
-    /** Whether there is a queue whose files nobody has looked into yet. */
+    /** Whether a queue exists but has not been opened yet. */
     public boolean isUnopened(String topic, int queueId) {
         return inUse(topic, queueId) == null && unopened.containsKey(new QueueKey(topic, queueId));
     }
@@ -191,28 +194,28 @@ public final class Queues {
                         path(name),
                         queue.next(),
                         extent.next - 1);
-                queue.damage();
-                unopened.replace(name, extent.damaged());
+                queue.markCorrupt();
+                unopened.replace(name, extent.asCorrupt());
                 manifest.persistCorrupt(name, extent);
             }
             dropUnmatched(queue);
             resumeAt(queue, extent.next);
             queue.start();
         } catch (IOException failure) {
-            if (queue.isDamaged()) {
-                unopened.replace(name, extent.damaged());
+            if (queue.isCorrupt()) {
+                unopened.replace(name, extent.asCorrupt());
             }
             throw new UncheckedIOException(failure);
         }
         return queue;
     }
 
-    /** Lets a queue's next message have no offset before one that was given already. */
+    /** Makes a queue's next offset at least the given one, so that no offset is reused. */
     public void resumeAt(QueueKey name, long offset) throws IOException {
         resumeAt(findOrCreate(name), offset);
     }
 
-    /** All is as it was left: what comes from now on is new. Queues that are opened later get nothing before that. */
+    /** Marks the end of recovery: later messages are new. Queues that are opened later get no message before that. */
     public void start() {
         opened().forEach(ConsumeQueue::start);
     }
@@ -225,8 +228,8 @@ public final class Queues {
     }
 
     /**
-     * Takes away the entries at the end that the log does not bear out. Their messages were on the disk once, so somebody
-     * may have read them: their offsets are not given out again.
+     * Replaces the last entries that do not match the log with holes. Their messages were flushed once and may have
+     * been read, so their offsets are not reused.
      */
     private void dropUnmatched(ConsumeQueue queue) throws IOException {
         long had = queue.next();
@@ -246,7 +249,7 @@ public final class Queues {
         }
     }
 
-    /** Whether the log has the message of an entry, or had it; one that the disk cannot read was there. */
+    /** Whether the log has or had the message of an entry. An unreadable record counts as present. */
     boolean matchesLog(QueueKey name, Entries entry) throws IOException {
         long physical = entry.physical(0);
         if (physical < log.start()) {
@@ -271,7 +274,7 @@ public final class Queues {
         }
     }
 
-    /** Whether a queue lacks files that it should have, or has some that the disk cannot read; see {@link ConsumeQueue#lacksFiles}. */
+    /** Whether a queue has missing or unreadable files; see {@link ConsumeQueue#lacksFiles}. */
     public boolean isLost(QueueKey name, Extent extent) {
         ConsumeQueue queue = new ConsumeQueue(name, path(name), fileEntries, openFiles, inMemory);
         try {
@@ -287,7 +290,7 @@ public final class Queues {
         }
     }
 
-    /** Deletes what is left of a queue whose entries are about to be given again. */
+    /** Deletes what is left of a queue that is about to be rebuilt. */
     public void forget(QueueKey name) throws IOException {
         unopened.remove(name);
         new ConsumeQueue(name, path(name), fileEntries, openFiles, inMemory).destroy();
@@ -318,27 +321,26 @@ public final class Queues {
         }
     }
 
-    /** Lets the next checkpoint bring an entry to the disk that an earlier run wrote, and all behind it; see {@link ConsumeQueue#doubt}. */
-    public synchronized void doubt(ConsumeQueue queue, long offset, long physical) throws IOException {
-        queue.doubt(offset, physical);
+    /**
+     * Makes the next checkpoint flush an entry of an earlier run and all later ones; see {@link
+     * ConsumeQueue#markUnsynced}.
+     */
+    public synchronized void markUnsynced(ConsumeQueue queue, long offset, long physical) throws IOException {
+        queue.markUnsynced(offset, physical);
         unsynced.add(queue);
     }
 
-    /** Entries that are in memory only. */
+    /** The number of entries that are only in memory. */
     public long inMemory() {
         return inMemory.get();
     }
 
-    /**
-     * Takes entries in memory to their files.
-     *
-     * @param before only those of messages that are before this offset of the log
-     */
+    /** Writes the entries of messages before a log offset from memory to their files. */
     public void write(long before) throws IOException {
         write(before, () -> true);
     }
 
-    /** As {@link #write(long)}, as far as there is time. */
+    /** As {@link #write(long)}, as far as time allows. */
     public synchronized void write(long before, BooleanSupplier hasTime) throws IOException {
         deletePending();
         List<ConsumeQueue> left = new ArrayList<>();
@@ -363,10 +365,10 @@ public final class Queues {
     }
 
     /**
-     * Brings to the disk what was written, as far as there is time, what waits longest first.
+     * Flushes written entries as far as time allows, starting with the queue that has waited longest.
      *
-     * @param before what {@link #write} was told
-     * @return offset of the log before which each message has its entry on the disk
+     * @param before the offset that was passed to {@link #write}
+     * @return the log offset before which the entries of all messages are flushed
      */
     public synchronized long sync(long before, BooleanSupplier hasTime) throws IOException {
         long complete = before;
@@ -374,7 +376,7 @@ public final class Queues {
         while (all.hasNext()) {
             ConsumeQueue queue = all.next();
             if (hasTime.getAsBoolean()) {
-                queue.sync(unsyncedFolders);
+                queue.sync(unsyncedDirectories);
                 openFiles.trim();
             }
             long from = queue.unsyncedFrom();
@@ -383,21 +385,21 @@ public final class Queues {
             }
             complete = Math.min(complete, from);
         }
-        syncFolders();
+        syncDirectories();
         return complete;
     }
 
-    private void syncFolders() throws IOException {
-        if (unsyncedFolders.isEmpty()) {
+    private void syncDirectories() throws IOException {
+        if (unsyncedDirectories.isEmpty()) {
             return;
         }
-        for (Path topic : unsyncedFolders) {
+        for (Path topic : unsyncedDirectories) {
             if (Files.isDirectory(topic)) {
                 FileOps.system().syncFolder(topic);
             }
         }
-        FileOps.system().syncFolder(folder);
-        unsyncedFolders.clear();
+        FileOps.system().syncFolder(directory);
+        unsyncedDirectories.clear();
     }
 
     /** Deletes a queue's files of messages that the log does not have any more; the last file stays, and with it the offset. */
@@ -407,7 +409,7 @@ public final class Queues {
             return;
         }
         ConsumeQueue queue = find(name.topic(), name.queueId());
-        // Looked for here, so that those who pull do not have to.
+        // Computed here, so that pulls do not have to.
         long min = queue == null ? 0 : queue.min(logStart);
         if (queue != null && queue.hasOldFiles()) {
             queue.dropBefore(min);
@@ -415,7 +417,7 @@ public final class Queues {
         openFiles.trim();
     }
 
-    /** Lets go of files that were opened beyond the bound. */
+    /** Closes the files that exceed the limit on open files. */
     public void trim() {
         openFiles.trim();
     }
@@ -434,7 +436,7 @@ public final class Queues {
         return names;
     }
 
-    /** What is on the disk of all queues, for the manifest. */
+    /** The flushed range of each queue, for the manifest. */
     public Map<QueueKey, Extent> extents() {
         Map<QueueKey, Extent> extents = new HashMap<>(unopened);
         opened().forEach(queue -> extents.put(queue.name(), queue.extent()));
@@ -450,25 +452,27 @@ public final class Queues {
         return names;
     }
 
-    /** Offset of the log at which a topic began anew, since one of its name was deleted; 0 when none was. */
+    /** The log offset before which records belong to a deleted topic of this name; 0 if there is none. */
     public long begun(String topic) {
         return begun.isEmpty() ? 0 : begun.getOrDefault(topic, 0L);
     }
 
-    /** All topics that began anew, or may, and of whose predecessors the log still has messages. */
+    /** Returns {@link #begun(String)} for all deleted topics of which the log may still have messages. */
     public Map<String, Long> begun() {
         begun.values().removeIf(offset -> offset <= log.start());
         return Map.copyOf(begun);
     }
 
-    /** The queues of a topic that nobody has opened. */
+    /** The queues of a topic that have not been opened. */
     public List<QueueKey> unopened(String topic) {
         return unopened.keySet().stream()
                 .filter(name -> name.topic().equals(topic))
                 .toList();
     }
 
-    /** What the log has until now of a topic, such as messages that wait to come to it, belongs to a deleted one of the name. */
+    /**
+     * Assigns all existing records of a topic, such as messages that wait to be delivered to it, to a deleted topic.
+     */
     public void beginAnew(String topic) {
         begun.put(topic, log.end());
     }
@@ -491,35 +495,35 @@ public final class Queues {
             }
         }
         if (queues.isEmpty() && topics.remove(topic) != null) {
-            QueueFiles.deleteFolder(folder.resolve(topic));
+            QueueFiles.deleteDirectory(directory.resolve(topic));
         }
         beginAt(topic, logOffset);
     }
 
     /**
-     * Forgets a topic; its files are deleted by the next {@link #write}. Called while nothing is appended.
+     * Removes a topic; the next {@link #write} deletes its files. Nothing may be appended meanwhile.
      *
-     * @param onDisk its queues that nobody had opened before
-     * @return false when it has no queue
+     * @param onDisk the topic's unopened queues
+     * @return false if it has no queue
      */
     public boolean forget(String topic, List<QueueKey> onDisk) {
-        List<ConsumeQueue> gone = new ArrayList<>();
+        List<ConsumeQueue> removed = new ArrayList<>();
         for (QueueKey name : onDisk) {
             if (unopened.remove(name) != null) {
-                gone.add(new ConsumeQueue(name, path(name), fileEntries, openFiles, inMemory));
+                removed.add(new ConsumeQueue(name, path(name), fileEntries, openFiles, inMemory));
             }
         }
         Map<Integer, ConsumeQueue> opened = topics.remove(topic);
         if (opened != null) {
-            gone.addAll(opened.values());
+            removed.addAll(opened.values());
         }
-        if (gone.isEmpty()) {
+        if (removed.isEmpty()) {
             return false;
         }
-        gone.forEach(ConsumeQueue::markDeleted);
-        leaving.merge(
+        removed.forEach(ConsumeQueue::markDeleted);
+        pendingDeletion.merge(
                 topic,
-                List.copyOf(gone),
+                List.copyOf(removed),
                 (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
         beginAnew(topic);
         return true;
@@ -532,15 +536,14 @@ public final class Queues {
         }
         write(Long.MAX_VALUE);
         begun.clear();
-        if (!leaving.isEmpty()) {
-            throw new IOException("consume queues in " + folder + " could not be deleted; check the disk");
+        if (!pendingDeletion.isEmpty()) {
+            throw new IOException("consume queues in " + directory + " could not be deleted; check the disk");
         }
     }
 
     /**
-     * Lets no topic have begun behind the log's end: a crash may have taken what the log had by then.
-     *
-     * @return whether one had
+     * Limits the deletion offsets of topics to the log's end, which a crash may have moved. Returns whether any
+     * changed.
      */
     public boolean endAt(long logEnd) {
         boolean had = begun.values().stream().anyMatch(offset -> offset > logEnd);
@@ -550,21 +553,21 @@ public final class Queues {
 
     /** Whether a deleted topic still has files. */
     public boolean isDeleting(String topic) {
-        return !leaving.isEmpty() && leaving.containsKey(topic);
+        return !pendingDeletion.isEmpty() && pendingDeletion.containsKey(topic);
     }
 
     private void deletePending() {
-        leaving.forEach((topic, gone) -> {
+        pendingDeletion.forEach((topic, removed) -> {
             try {
-                for (ConsumeQueue queue : gone) {
+                for (ConsumeQueue queue : removed) {
                     queue.destroy();
                 }
-                // Only now is it certain that the name is one of ours, and no way to another folder.
-                QueueFiles.deleteFolder(folder.resolve(topic));
-                if (Files.isDirectory(folder)) {
-                    FileOps.system().syncFolder(folder);
+                // Only now is it certain that the name is a topic's, and not a path to another directory.
+                QueueFiles.deleteDirectory(directory.resolve(topic));
+                if (Files.isDirectory(directory)) {
+                    FileOps.system().syncFolder(directory);
                 }
-                leaving.remove(topic, gone);
+                pendingDeletion.remove(topic, removed);
             } catch (IOException failure) {
                 LOG.error("deleting the files of a deleted topic failed, retrying topic=[{}]", topic, failure);
             }
@@ -576,14 +579,14 @@ public final class Queues {
     }
 
     private Path path(QueueKey name) {
-        return folder.resolve(name.topic()).resolve(Integer.toString(name.queueId()));
+        return directory.resolve(name.topic()).resolve(Integer.toString(name.queueId()));
     }
 
     private void eachOnDisk(Consumer<QueueKey> found) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return;
         }
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             for (Path topic : all.filter(Files::isDirectory).toList()) {
                 try (Stream<Path> queues = Files.list(topic)) {
                     queues.map(queue -> String.valueOf(queue.getFileName()))

@@ -1,6 +1,6 @@
 package io.pharos.store.internal.queue;
 
-/** What the retention of single topics asks of the store. Thread-safe, and no call blocks. */
+/** The retention rules of single topics, as the store applies them. Thread-safe, and no call blocks. */
 public interface TopicExpiry {
     /** No topic has a retention of its own. */
     TopicExpiry NONE = new TopicExpiry() {

@@ -1,10 +1,10 @@
 package io.pharos.store.internal.recovery;
 
 /**
- * A part of the log that held no record where there should be one, found at a start.
+ * A range of the log in which recovery found no valid record.
  *
  * @param from offset of its first byte
- * @param to offset of the whole record behind it
+ * @param to offset of the intact record after it
  */
 record CorruptRange(long from, long to) {
     long bytes() {

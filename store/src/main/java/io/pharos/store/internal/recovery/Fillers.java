@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Replaces corrupt ranges of the log with records that no consumer is given. */
+/** Replaces corrupt ranges of the log with records that are never delivered. */
 public final class Fillers {
     /** As short as any topic, because Apache RocketMQ truncates its log at a range that could not be replaced. */
     private static final String TOPIC = "-";
@@ -55,11 +55,11 @@ public final class Fillers {
             segment.write(
                     blank.putInt(0, bytes).putInt(RecordFormat.MAGIC_AT, RecordFormat.BLANK), segment.index(from));
         } else if (bytes >= EMPTY_BYTES) {
-            Host nobody = Host.parse("0.0.0.0:0");
+            Host noHost = Host.parse("0.0.0.0:0");
             Message filler = new Message(
-                    TOPIC, 0, 0, SysFlag.ROLLBACK, 0, nobody, 0, 0, "", ByteBuffer.allocate(bytes - EMPTY_BYTES));
+                    TOPIC, 0, 0, SysFlag.ROLLBACK, 0, noHost, 0, 0, "", ByteBuffer.allocate(bytes - EMPTY_BYTES));
             ByteBuffer record = ByteBuffer.allocate(bytes);
-            RecordEncoder.of(filler, nobody, delays).write(record, 0, Long.MAX_VALUE, from, storeMillis);
+            RecordEncoder.of(filler, noHost, delays).write(record, 0, Long.MAX_VALUE, from, storeMillis);
             segment.write(record, segment.index(from));
         }
         segment.sync();

@@ -20,16 +20,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the log from an offset to its end, record by record, and gives the consume queues what they lack.
+ * Scans the log from an offset to its end, and adds the missing entries to the consume queues.
  *
- * <p>The end is where no whole record follows any more: what is there then was torn and is cut. A damaged record in the
- * middle costs itself alone: the walk goes on at the next whole record that says it belongs there. A cut of ours leaves
- * zeros, one of the original's may leave old records: in its log the next one must be no older than the one before it too.
+ * <p>The log ends where no intact record follows. Any data there is a torn write and is truncated. A corrupt record in
+ * the middle loses only itself: the scan resumes at the next intact record whose stored offset matches its position.
+ * This store's truncation leaves zeros, but Apache RocketMQ's may leave stale records. In its log, the next record must
+ * therefore also be no older than the previous one.
  */
 final class Recovery {
     /**
-     * How far behind damage the next record is looked for, when the damaged one does not say where: longer than all but the
-     * longest records, and than what was under way to the disk.
+     * How far to search for the next record after a corrupt one whose size is unusable. This exceeds all but the
+     * longest records, and the amount of data that was being written.
      */
     private static final int LOOK_AHEAD = 32 * 1024 * 1024;
 
@@ -39,10 +40,10 @@ final class Recovery {
     private final Path aside;
     private final List<String> report;
     private final boolean hasStaleRecords;
-    private final long wholeTo;
+    private final long flushedTo;
     private final Dispatcher dispatcher;
 
-    /** Queues that the walk came by, and the next offset that each had before. */
+    /** The queues that the scan has touched, with the next offset that each had before. */
     private final Map<ConsumeQueue, Long> touched = new HashMap<>();
 
     private long lastStoreMillis;
@@ -51,12 +52,12 @@ final class Recovery {
     private long firstCorrupt = -1;
 
     /**
-     * Begins.
+     * Creates a recovery.
      *
-     * @param aside takes what is damaged
-     * @param report is told what was put right
-     * @param hasStaleRecords whether the log may hold records that were cut off once
-     * @param wholeTo the disk had each record as a whole that begins before this offset
+     * @param aside the directory for copies of corrupt data
+     * @param report receives a sentence for each repair
+     * @param hasStaleRecords whether the log may hold records from before a truncation
+     * @param flushedTo every record that starts before this offset was flushed completely
      */
     Recovery(
             CommitLog log,
@@ -65,23 +66,23 @@ final class Recovery {
             Path aside,
             List<String> report,
             boolean hasStaleRecords,
-            long wholeTo) {
+            long flushedTo) {
         this.log = log;
         this.queues = queues;
         fillers = new Fillers(aside, delays);
         this.aside = aside;
         this.report = report;
         this.hasStaleRecords = hasStaleRecords;
-        this.wholeTo = wholeTo;
+        this.flushedTo = flushedTo;
         dispatcher = new Dispatcher(log, queues, delays, report::add);
     }
 
-    /** Store time of the last record that was walked over; 0 for none. */
+    /** Store time of the last scanned record; 0 for none. */
     long lastStoreMillis() {
         return lastStoreMillis;
     }
 
-    /** Where that one begins; negative for none. */
+    /** Offset of the last scanned record; negative for none. */
     long lastRecord() {
         return lastRecord;
     }
@@ -96,33 +97,33 @@ final class Recovery {
     }
 
     /**
-     * Gives some queues all their entries again.
+     * Rebuilds all entries of the selected queues.
      *
-     * @param to where to stop
+     * @param to the log offset at which to stop
      */
     void rebuild(Predicate<QueueKey> wanted, long to) throws IOException {
-        walk(log.start(), to, wanted);
+        scan(log.start(), to, wanted);
     }
 
     /**
-     * Walks to the end, and makes everything end there.
+     * Scans to the end of the log, and truncates everything there.
      *
-     * @param wanted queues that may lack entries
+     * @param wanted selects the queues that may lack entries
      */
     long recover(long from, Predicate<QueueKey> wanted) throws IOException {
-        long end = walk(from, Long.MAX_VALUE, wanted);
+        long end = scan(from, Long.MAX_VALUE, wanted);
         log.truncate(end, aside, report);
         log.confirmedTo(end);
         dispatcher.reportMisplaced();
         for (Map.Entry<ConsumeQueue, Long> entry : touched.entrySet()) {
-            // Files have entries only of messages that were on the disk: somebody may have read them.
+            // Files have entries only for flushed messages, which consumers may have read.
             dispatcher.skipTo(entry.getKey(), entry.getValue(), end);
             entry.getKey().publish(entry.getKey().next());
         }
         return end;
     }
 
-    private long walk(long from, long to, Predicate<QueueKey> wanted) throws IOException {
+    private long scan(long from, long to, Predicate<QueueKey> wanted) throws IOException {
         long at = from;
         while (at < to) {
             Segment segment = log.segmentOf(at);
@@ -130,12 +131,12 @@ final class Recovery {
                 break;
             }
             MessageRecord record = find(segment, at);
-            if (record != null && take(record, wanted)) {
+            if (record != null && replay(record, wanted)) {
                 at += record.size();
             } else if (Records.isEndOfSegment(segment, at)) {
                 at = segment.end();
             } else {
-                long next = nextWhole(segment, at);
+                long next = nextIntact(segment, at);
                 if (next < 0) {
                     reportTorn(segment, at);
                     break;
@@ -152,23 +153,23 @@ final class Recovery {
     }
 
     /**
-     * A record that is all there, as far as can be known; null for anything else. Zeros in its properties are what a loss of
-     * power leaves of its end; but the original lets producers send them, and then the disk had it as a whole, or the next
-     * record follows.
+     * Returns the record at an offset if it appears complete; otherwise null. A power failure can leave zeros at the
+     * end of the properties. Apache RocketMQ also lets producers send zeros, so such a record is accepted if it is
+     * known to be flushed or the next record follows it.
      */
     private @Nullable MessageRecord find(Segment segment, long at) {
         MessageRecord record = Records.intact(segment, at);
-        if (record == null || at < wholeTo || record.properties().indexOf('\0') < 0) {
+        if (record == null || at < flushedTo || record.properties().indexOf('\0') < 0) {
             return record;
         }
-        long behind = at + record.size();
-        return hasStaleRecords && (Records.isEndOfSegment(segment, behind) || Records.intact(segment, behind) != null)
+        long after = at + record.size();
+        return hasStaleRecords && (Records.isEndOfSegment(segment, after) || Records.intact(segment, after) != null)
                 ? record
                 : null;
     }
 
-    /** Gives a record's queue its entry; false when the record says what cannot be. */
-    private boolean take(MessageRecord record, Predicate<QueueKey> wanted) throws IOException {
+    /** Adds a record's entry to its queue. Returns false if the record's queue offset is impossible. */
+    private boolean replay(MessageRecord record, Predicate<QueueKey> wanted) throws IOException {
         QueueKey name = new QueueKey(record.topic(), record.queueId());
         if (isWanted(record, name, wanted) && !dispatcher.dispatch(touch(name), record)) {
             return false;
@@ -179,7 +180,7 @@ final class Recovery {
         return true;
     }
 
-    /** Whether a record has a place in a queue that may lack it; one of a deleted topic has none. */
+    /** Whether a record belongs in a queue that may lack it. A record of a deleted topic does not. */
     private boolean isWanted(MessageRecord record, QueueKey name, Predicate<QueueKey> wanted) {
         return wanted.test(name) && dispatcher.belongsInQueue(record, name.topic());
     }
@@ -187,24 +188,24 @@ final class Recovery {
     private ConsumeQueue touch(QueueKey name) throws IOException {
         ConsumeQueue queue = queues.findOrCreate(name.topic(), name.queueId());
         touched.putIfAbsent(queue, queue.next());
-        // The walk may come by more queues than the process may have files.
+        // The scan may touch more queues than the process may have open files.
         queues.trim();
         return queue;
     }
 
-    /** Where the next whole record is that belongs here; negative when there is none. */
-    private long nextWhole(Segment segment, long damaged) {
-        MessageRecord known = CommitLog.recordAt(segment, damaged);
-        if (known != null && follows(segment, damaged + known.size())) {
-            return damaged + known.size();
+    /** Returns the offset of the next intact record that belongs at its position; negative if there is none. */
+    private long nextIntact(Segment segment, long corrupt) {
+        MessageRecord known = CommitLog.recordAt(segment, corrupt);
+        if (known != null && follows(segment, corrupt + known.size())) {
+            return corrupt + known.size();
         }
         ByteBuffer map = segment.map();
-        int from = segment.index(damaged) + 1;
+        int from = segment.index(corrupt) + 1;
         int to = (int) Math.min((long) from + LOOK_AHEAD, segment.size() - RecordFormat.SMALLEST);
         for (int index = from; index < to; index++) {
             int magic = map.getInt(index + RecordFormat.MAGIC_AT);
             if (magic == 0) {
-                // Nothing of a magic number can be in these four bytes.
+                // These four bytes cannot be part of a magic number.
                 index += RecordFormat.MAGIC_AT - 1;
             } else if ((magic == RecordFormat.V1 || magic == RecordFormat.V2)
                     && follows(segment, segment.start() + index)) {
@@ -212,8 +213,8 @@ final class Recovery {
             }
         }
         Segment next = log.segmentOf(segment.end());
-        boolean goesOn = next != null && follows(next, next.start());
-        return goesOn ? segment.end() : -1;
+        boolean continues = next != null && follows(next, next.start());
+        return continues ? segment.end() : -1;
     }
 
     private boolean follows(Segment segment, long at) {
@@ -221,28 +222,28 @@ final class Recovery {
         return record != null && (!hasStaleRecords || record.storeMillis() >= lastStoreMillis);
     }
 
-    /** Copies damage to a file of its own, and puts in its place a record that nobody is given. */
-    private void setAside(Segment segment, CorruptRange damage, Predicate<QueueKey> wanted) throws IOException {
-        firstCorrupt = firstCorrupt < 0 ? damage.from() : firstCorrupt;
-        Path copy = fillers.keep(segment, damage.from(), damage.to());
+    /** Copies a corrupt range to its own file, and replaces it with a record that is never delivered. */
+    private void setAside(Segment segment, CorruptRange range, Predicate<QueueKey> wanted) throws IOException {
+        firstCorrupt = firstCorrupt < 0 ? range.from() : firstCorrupt;
+        Path copy = fillers.keep(segment, range.from(), range.to());
 
-        report.add("the commit log was corrupt from offset " + damage.from() + " to " + damage.to() + "; these "
-                + damage.bytes() + " bytes are kept in " + copy + ", and the later records are intact");
-        MessageRecord damaged = CommitLog.recordAt(segment, damage.from());
-        if (damaged != null
-                && (damaged.size() == damage.bytes()
-                        || Records.isEndOfSegment(segment, damage.from() + damaged.size()))) {
-            // Only its content is damaged: whose it was is known.
-            QueueKey name = new QueueKey(damaged.topic(), damaged.queueId());
-            ConsumeQueue queue = isWanted(damaged, name, wanted) ? touch(name) : null;
-            if (queue != null && damaged.queueOffset() - queue.next() <= Dispatcher.MAX_GAP) {
-                dispatcher.skipTo(queue, damaged.queueOffset() + 1, damage.from());
+        report.add("the commit log was corrupt from offset " + range.from() + " to " + range.to() + "; these "
+                + range.bytes() + " bytes are kept in " + copy + ", and the later records are intact");
+        MessageRecord corrupt = CommitLog.recordAt(segment, range.from());
+        if (corrupt != null
+                && (corrupt.size() == range.bytes()
+                        || Records.isEndOfSegment(segment, range.from() + corrupt.size()))) {
+            // Only the content is corrupt, so the record's queue is known.
+            QueueKey name = new QueueKey(corrupt.topic(), corrupt.queueId());
+            ConsumeQueue queue = isWanted(corrupt, name, wanted) ? touch(name) : null;
+            if (queue != null && corrupt.queueOffset() - queue.next() <= Dispatcher.MAX_GAP) {
+                dispatcher.skipTo(queue, corrupt.queueOffset() + 1, range.from());
             }
         }
-        fillers.fill(segment, damage.from(), damage.to(), lastStoreMillis);
+        fillers.fill(segment, range.from(), range.to(), lastStoreMillis);
     }
 
-    /** Says that something was cut; its beginning may be what the disk does not have, so all that was searched is looked at. */
+    /** Reports a torn write. Its first bytes may not have reached the disk, so the whole searched range is checked. */
     private void reportTorn(Segment segment, long at) {
         int from = segment.index(at);
         int to = (int) Math.min((long) from + LOOK_AHEAD, segment.size());

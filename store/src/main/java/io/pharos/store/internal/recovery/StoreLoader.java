@@ -23,14 +23,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Brings what a folder holds into a state that can be gone on from: the log decides, everything else follows it. */
+/** Loads a store directory and makes it consistent. The log is the source of truth, and everything else follows it. */
 public final class StoreLoader {
-    /** How much the times of the original's checkpoint may be ahead of its disk. Source: its {@code StoreCheckpoint}. */
+    /**
+     * How far the times in Apache RocketMQ's checkpoint may be ahead of its disk. Source: its {@code StoreCheckpoint}.
+     */
     private static final long APACHE_LAG_MILLIS = 3_000;
 
     /**
-     * Queues whose files are looked into when all should be there. A disk that has lost files has lost many: when these have
-     * theirs, the others wait until somebody asks for them.
+     * The number of queues whose files are checked when none should be missing. A disk that loses files loses many, so
+     * if these queues are complete, the others are checked on first use.
      */
     private static final int MAX_CHECKED_QUEUES = 1_000;
 
@@ -44,12 +46,12 @@ public final class StoreLoader {
     }
 
     /**
-     * What was opened.
+     * The opened parts of a store.
      *
-     * @param checkpoint how far the log was at the last one
-     * @param end how far it is now; no message is younger than its time
-     * @param records that had to be read
-     * @param report a sentence for each thing that was put right
+     * @param checkpoint the end of the log at the last checkpoint
+     * @param end the current end of the log; no message is newer than its time
+     * @param records the number of records that had to be read
+     * @param report one sentence for each repair
      */
     public record Opened(
             CommitLog log,
@@ -70,7 +72,7 @@ public final class StoreLoader {
             log.close();
             throw failure;
         } catch (InternalError unreadable) {
-            // What the JVM makes of a page that the system cannot bring into a mapping.
+            // The JVM throws this when the kernel cannot load a page of a mapping.
             log.close();
             throw new IOException(
                     "the disk cannot read all of " + settings.root() + " or of " + settings.commitLog()
@@ -91,29 +93,29 @@ public final class StoreLoader {
         Map<QueueKey, Queues.Extent> extents = known.queues();
         Queues queues = new Queues(settings.queueDirectory(), settings.queueFileEntries(), log, manifest);
         Set<QueueKey> onDisk = queues.load(ours ? known : Manifest.Content.NONE);
-        // The original has the file as soon as it has the folder.
+        // Apache RocketMQ creates the checkpoint file together with the directory.
         boolean wasApache = found != null && !ours;
         boolean isBuilding = !ours && beginBuilding(log, checkpoint);
         long from = ours ? scanStart(log, checkpoint) : foreignScanStart(log, checkpoint, isBuilding);
-        long wholeTo =
+        long flushedTo =
                 ours ? Math.max(from, afterWitness(log, checkpoint)) : wasApache && !crashed ? Long.MAX_VALUE : 0;
         Recovery recovery = new Recovery(
-                log, queues, settings.delays(), settings.root().resolve("damaged"), report, wasApache, wholeTo);
-        // The last checkpoint of an empty log vouched for nothing either; but then there was nothing to be lost.
-        boolean vouched = checkpoint.position() > log.start() || extents.isEmpty();
-        Map<QueueKey, Queues.Extent> lost = ours ? lost(queues, onDisk, extents, vouched) : Map.of();
+                log, queues, settings.delays(), settings.root().resolve("damaged"), report, wasApache, flushedTo);
+        // The last checkpoint of an empty log covers nothing either, but then there was nothing to lose.
+        boolean covered = checkpoint.position() > log.start() || extents.isEmpty();
+        Map<QueueKey, Queues.Extent> lost = ours ? lost(queues, onDisk, extents, covered) : Map.of();
         boolean allLost = ours && onDisk.isEmpty() && known.equals(Manifest.Content.NONE) && hadQueues(log, checkpoint);
         boolean isRebuilding = allLost || !lost.isEmpty();
         if (isRebuilding) {
-            // A crash before the next checkpoint may take any part of what is built now.
+            // A crash before the next checkpoint may lose any part of what is rebuilt now.
             checkpoint.backTo(log.start()).write(settings.root().resolve("checkpoint"));
             recovery.rebuild(name -> allLost || lost.containsKey(name), from);
         }
-        // The original stops only when its queues have all: what else the log has belongs to topics that were deleted.
+        // Apache RocketMQ stops only when its queues are complete, so other records belong to deleted topics.
         boolean isComplete = wasApache && !crashed && !isBuilding;
         long end = recovery.recover(from, name -> !isComplete);
         if (queues.endAt(end)) {
-            // Before the next message: a start after another crash would take it for one of the deleted topic.
+            // Persisted before the next message, which recovery would otherwise assign to the deleted topic.
             manifest.persistTopicStarts(queues.begun());
         }
         for (Map.Entry<QueueKey, Queues.Extent> queue : lost.entrySet()) {
@@ -137,18 +139,20 @@ public final class StoreLoader {
                 List.copyOf(report));
     }
 
-    /** Queues are cut to what the log has: one that is elsewhere, or on a disk that is not mounted, would cost them all. */
+    /**
+     * Queues are truncated to match the log. A log that is elsewhere, or on an unmounted disk, would erase them all.
+     */
     private void refuseWithoutLog(CommitLog log) throws IOException {
         if (log.segments().length == 0 && !queuesAreMissing()) {
             throw new IOException("there are queues in " + settings.queueDirectory() + " but no log in "
-                    + settings.commitLog() + "; say where it is with storePathCommitLog, or, if it is lost, move "
+                    + settings.commitLog() + "; set storePathCommitLog to its location, or, if it is lost, move "
                     + settings.queueDirectory() + " away");
         }
     }
 
     /**
-     * Whether all queues of a folder that this store did not write last have to be built. Said on the disk: a start that ends
-     * before its first checkpoint leaves some, which the next one must not take for all.
+     * Whether all queues must be built, in a directory that this store did not write last. The decision is persisted: a
+     * startup that ends before its first checkpoint leaves some queues, which the next must not mistake for all.
      */
     private boolean beginBuilding(CommitLog log, Checkpoint checkpoint) throws IOException {
         boolean isBuilding = log.segments().length > 0 && (checkpoint.isBuilding() || queuesAreMissing());
@@ -158,7 +162,9 @@ public final class StoreLoader {
         return isBuilding;
     }
 
-    /** How far the log is; without a record since the last checkpoint, that one's witness is still the best there is. */
+    /**
+     * Returns the end of the log. If no record follows the last checkpoint, its witness is still the best known record.
+     */
     private static LogPosition endOf(CommitLog log, Recovery recovery, Checkpoint checkpoint) {
         long witness = checkpoint.witness() < log.end() ? checkpoint.witness() : -1;
         return new LogPosition(
@@ -167,7 +173,7 @@ public final class StoreLoader {
                 recovery.lastRecord() < 0 ? witness : recovery.lastRecord());
     }
 
-    /** Whether there were queues, when neither they nor the list of them are there: a checkpoint vouched for messages. */
+    /** Whether queues existed although they and the manifest are missing, because a checkpoint covered messages. */
     private boolean hadQueues(CommitLog log, Checkpoint checkpoint) {
         boolean had = log.segments().length > 0 && checkpoint.position() > log.start();
         if (had) {
@@ -177,15 +183,15 @@ public final class StoreLoader {
     }
 
     /**
-     * Finds queues that lack files, and deletes what is left of them.
+     * Finds the queues that lack files, and deletes what is left of them.
      *
-     * @param vouched false when any queue may lack any part: a crash came while they were built again
+     * @param covered false if any queue may be incomplete, because a crash interrupted a rebuild
      */
     private Map<QueueKey, Queues.Extent> lost(
-            Queues queues, Set<QueueKey> onDisk, Map<QueueKey, Queues.Extent> extents, boolean vouched)
+            Queues queues, Set<QueueKey> onDisk, Map<QueueKey, Queues.Extent> extents, boolean covered)
             throws IOException {
         Map<QueueKey, Queues.Extent> lost = new HashMap<>();
-        if (vouched) {
+        if (covered) {
             lost.putAll(lacking(queues, onDisk, extents));
         } else {
             onDisk.forEach(name -> lost.put(name, Queues.Extent.UNKNOWN));
@@ -205,23 +211,26 @@ public final class StoreLoader {
         return lost;
     }
 
-    /** Those that have no folder, those whose files lack what they had, and those of which the last run knew that. */
+    /**
+     * Returns the queues without a directory, those with incomplete files, and those that the last run marked as
+     * corrupt.
+     */
     private static Map<QueueKey, Queues.Extent> lacking(
             Queues queues, Set<QueueKey> onDisk, Map<QueueKey, Queues.Extent> extents) throws IOException {
         Map<QueueKey, Queues.Extent> lacking = new HashMap<>(extents);
         lacking.values().removeIf(Queues.Extent::isEmpty);
-        List<QueueKey> there = lacking.entrySet().stream()
+        List<QueueKey> present = lacking.entrySet().stream()
                 .filter(queue ->
-                        onDisk.contains(queue.getKey()) && !queue.getValue().isDamaged())
+                        onDisk.contains(queue.getKey()) && !queue.getValue().isCorrupt())
                 .map(Map.Entry::getKey)
                 .toList();
-        boolean isWhole = true;
-        int looked = 0;
-        for (QueueKey name : there) {
-            if (!isWhole || looked < MAX_CHECKED_QUEUES) {
-                looked++;
+        boolean allComplete = true;
+        int checked = 0;
+        for (QueueKey name : present) {
+            if (!allComplete || checked < MAX_CHECKED_QUEUES) {
+                checked++;
                 if (queues.isLost(name, extents.getOrDefault(name, Queues.Extent.UNKNOWN))) {
-                    isWhole = false;
+                    allComplete = false;
                     continue;
                 }
             }
@@ -230,7 +239,7 @@ public final class StoreLoader {
         return lacking;
     }
 
-    /** Where to begin in a folder that this store wrote last. */
+    /** Returns the offset at which recovery starts in a directory that this store wrote last. */
     private long scanStart(CommitLog log, Checkpoint checkpoint) {
         long position = checkpoint.position();
         Segment[] segments = log.segments();
@@ -238,35 +247,38 @@ public final class StoreLoader {
             if (position > 0) {
                 report.add("the commit log has lost all its segments; it resumes after offset " + position);
             }
-            // Never an offset again that a message had.
+            // The offset of an earlier message is never reused.
             return (position + settings.segmentBytes() - 1) / settings.segmentBytes() * settings.segmentBytes();
         }
-        boolean isThere = position <= segments[segments.length - 1].end()
-                && (checkpoint.witness() < log.start() || isWhole(log, checkpoint.witness()));
-        if (isThere) {
+        boolean isPresent = position <= segments[segments.length - 1].end()
+                && (checkpoint.witness() < log.start() || isIntact(log, checkpoint.witness()));
+        if (isPresent) {
             return Math.max(position, log.start());
         }
         report.add("the log lacks messages before offset " + position
                 + " that had been flushed; recovery starts at an earlier offset");
         for (int i = segments.length - 1; i > 0; i--) {
-            if (segments[i].start() < position && isWhole(log, segments[i].start())) {
+            if (segments[i].start() < position && isIntact(log, segments[i].start())) {
                 return segments[i].start();
             }
         }
         return log.start();
     }
 
-    /** A start that was interrupted may have to begin before what the disk had; 0 when the disk has lost it. */
+    /**
+     * The offset before which records are known to be flushed, or 0 if the disk lost the witness. After an interrupted
+     * startup, the scan may start earlier.
+     */
     private static long afterWitness(CommitLog log, Checkpoint checkpoint) {
-        return isWhole(log, checkpoint.witness()) ? checkpoint.witness() + 1 : 0;
+        return isIntact(log, checkpoint.witness()) ? checkpoint.witness() + 1 : 0;
     }
 
-    private static boolean isWhole(CommitLog log, long offset) {
+    private static boolean isIntact(CommitLog log, long offset) {
         Segment segment = log.segmentOf(offset);
         return segment != null && Records.intact(segment, offset) != null;
     }
 
-    /** Where to begin in a folder that this store did not write last. */
+    /** Returns the offset at which recovery starts in a directory that this store did not write last. */
     private long foreignScanStart(CommitLog log, Checkpoint checkpoint, boolean isBuilding) {
         Segment[] segments = log.segments();
         if (isBuilding || segments.length == 0) {

@@ -91,7 +91,7 @@ public final class TierReader implements AutoCloseable {
         }
     }
 
-    /** Says whether this replica may have deleted segments whose uploads its catalog does not list yet. */
+    /** Sets whether this replica may have deleted segments whose uploads its catalog does not list yet. */
     public void setCatalogLags(boolean lags) {
         catalogLags = lags;
     }
@@ -142,7 +142,7 @@ public final class TierReader implements AutoCloseable {
         });
     }
 
-    /** Notes where the next read of a queue is likely to start, so that it needs no search. */
+    /** Records where the next read of a queue is likely to start, so that it needs no search. */
     public void expectRead(QueueKey queue, long offset, MessageRecord previous) {
         cursors.put(new Cursor(queue, offset), previous.physicalOffset(), 1);
     }

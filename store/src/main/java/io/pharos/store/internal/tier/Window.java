@@ -169,7 +169,7 @@ public final class Window {
         return successors[record];
     }
 
-    /** Notes a record's block in the pack that is being written. Its {@link #successor} is lost. */
+    /** Records a record's block in the pack that is being written. Its {@link #successor} is lost. */
     void packed(int record, int block) {
         successors[record] = ~(packedBlocks + block);
     }

@@ -5,17 +5,17 @@ import io.pharos.protocol.message.MessageRecord;
 import java.util.SplittableRandom;
 
 /**
- * A message whose text follows from its number, so that one read again can be told from half of one or from another.
- * Queues and lengths follow from the number too.
+ * A message whose text, length and queue follow from its number, so that a torn or wrong message is detected when it is
+ * read back.
  */
-final class Deed {
+final class NumberedMessage {
     static final String TOPIC = "deeds";
     static final int QUEUES = 3;
 
     private static final int USUAL = 300;
     private static final int LONG = 12_000;
 
-    private Deed() {}
+    private NumberedMessage() {}
 
     static int queue(long number) {
         return (int) (number % QUEUES);
@@ -35,7 +35,7 @@ final class Deed {
         return StoreRig.message(TOPIC, queue(number), text(number));
     }
 
-    /** The number of a message that is whole and in its queue; fails for any other. */
+    /** Returns the number of a message that is intact and in its queue; fails for any other. */
     static long number(MessageRecord record) {
         String body = StoreRig.body(record);
         long number = Long.parseLong(body.substring(0, body.indexOf(':')));

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A process that stores messages from several threads until it is killed, and says on its output what was acknowledged:
- * number and queue offset, a line each.
+ * A process that stores messages from several threads until it is killed. It prints a line with the number and the
+ * queue offset of each acknowledged message.
  */
-final class DeedWriter {
+final class WriterProcess {
     static final int SEGMENT = 256 * 1024;
     static final int ENTRIES = 700;
     static final String STARTING = "starting";
@@ -19,17 +19,17 @@ final class DeedWriter {
     private static final int THREADS = 6;
     private static final int LONGEST_BATCH = 5;
 
-    private DeedWriter() {}
+    private WriterProcess() {}
 
-    static StoreSettings settings(Path folder, boolean sync) {
-        return StoreRig.settings(folder).withSizes(SEGMENT, ENTRIES).withSyncFlush(sync);
+    static StoreSettings settings(Path directory, boolean sync) {
+        return StoreRig.settings(directory).withSizes(SEGMENT, ENTRIES).withSyncFlush(sync);
     }
 
     public static void main(String[] arguments) throws Exception {
         long first = Long.parseLong(arguments[1]);
-        say(STARTING);
+        print(STARTING);
         MessageStore store = StoreRig.open(settings(Path.of(arguments[0]), Boolean.parseBoolean(arguments[2])));
-        say(READY);
+        print(READY);
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
             long from = first + i;
@@ -45,15 +45,15 @@ final class DeedWriter {
     private static void write(MessageStore store, long from) {
         SplittableRandom random = new SplittableRandom(from);
         // A thread keeps to one queue, so that a batch may follow from the numbers.
-        long step = (long) THREADS * Deed.QUEUES;
+        long step = (long) THREADS * NumberedMessage.QUEUES;
         long number = from;
         while (true) {
             int count = random.nextInt(4) == 0 ? 1 + random.nextInt(LONGEST_BATCH) : 1;
             List<Message> batch = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                batch.add(Deed.message(number + i * step));
+                batch.add(NumberedMessage.message(number + i * step));
             }
-            // What a killed process leaves behind does not depend on whether the sender waits for the disk.
+            // What survives a kill does not depend on whether the producer waits for the flush.
             Appended appended = store.appendAll(batch, from % 2 == 0).join();
             StringBuilder lines = new StringBuilder();
             for (int i = 0; i < count && appended.durable(); i++) {
@@ -63,13 +63,13 @@ final class DeedWriter {
                         .append(i < count - 1 ? "\n" : "");
             }
             if (lines.length() > 0) {
-                say(lines.toString());
+                print(lines.toString());
             }
             number += count * step;
         }
     }
 
-    private static void say(String lines) {
+    private static void print(String lines) {
         synchronized (System.out) {
             System.out.println(lines);
             System.out.flush();

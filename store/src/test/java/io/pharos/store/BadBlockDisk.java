@@ -16,40 +16,40 @@ import org.apache.lucene.tests.mockfile.FilterFileChannel;
 import org.apache.lucene.tests.mockfile.FilterFileSystemProvider;
 
 /**
- * The real file system, but for files of which the disk cannot read a place, or nothing. As the system does, it may answer from
- * memory even then, but for those who ask the disk itself. Thread-safe.
+ * The real file system, with a bad block or a failed disk for some files. Like the kernel, it may still serve reads
+ * from the page cache, but not reads with direct I/O. Thread-safe.
  */
-final class WornDisk extends FilterFileSystemProvider {
+final class BadBlockDisk extends FilterFileSystemProvider {
     private static final long NONE = -1;
 
-    private final String worn;
+    private final String affectedPath;
     private volatile long bad = NONE;
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean gone;
     private volatile boolean failsInMappings;
 
-    /** Wears out where the log is. */
-    WornDisk() {
+    /** Creates a disk whose failures affect the commit log. */
+    BadBlockDisk() {
         this("commitlog");
     }
 
     /**
-     * Can read everything for now.
+     * Creates a disk without failures yet.
      *
-     * @param worn part of the paths of files that will not be read
+     * @param affectedPath part of the paths of the files that failures affect
      */
-    WornDisk(String worn) {
+    BadBlockDisk(String affectedPath) {
         super("worn://", FileSystems.getDefault());
-        this.worn = worn;
+        this.affectedPath = affectedPath;
     }
 
-    /** What holds an index of a file cannot be read from now on, all else can. */
+    /** Makes reads fail that cover a position in a file. All other reads succeed. */
     void setBad(long index) {
         bad = index;
         gone = false;
     }
 
-    /** The disk gives nothing from now on; the system has all in memory but for what holds an index of a file. */
+    /** Fails the whole disk. Everything is in the page cache except for the given position in a file. */
     void setGone(long notInMemory) {
         bad = notInMemory;
         gone = true;
@@ -60,19 +60,19 @@ final class WornDisk extends FilterFileSystemProvider {
         return reads.get();
     }
 
-    /** All can be read from now on. */
+    /** Ends all failures. */
     void replace() {
         bad = NONE;
         gone = false;
         failsInMappings = false;
     }
 
-    /** Whoever reads such a file through a mapping that is made from now on gets what the system does when the disk fails. */
+    /** Makes reads through new mappings of the affected files fail, as they do on a failing disk. */
     void failInMappings() {
         failsInMappings = true;
     }
 
-    /** Takes the end of a file away behind the back of those who have it open. */
+    /** Truncates a file without the knowledge of the code that has it open. */
     void cut(Path path, long bytes) throws IOException {
         try (FileChannel file = FileChannel.open(toDelegate(path), StandardOpenOption.WRITE)) {
             file.truncate(bytes);
@@ -82,14 +82,14 @@ final class WornDisk extends FilterFileSystemProvider {
     @Override
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
-        boolean isWorn = path.toString().contains(worn);
-        boolean asksDisk = options.contains(ExtendedOpenOption.DIRECT);
+        boolean isAffected = path.toString().contains(affectedPath);
+        boolean isDirect = options.contains(ExtendedOpenOption.DIRECT);
         return new FilterFileChannel(super.newFileChannel(path, options, attributes)) {
             @Override
             public int read(ByteBuffer into, long position) throws IOException {
-                reads.addAndGet(isWorn ? 1 : 0);
+                reads.addAndGet(isAffected ? 1 : 0);
                 boolean isBad = position <= bad && bad < position + into.remaining();
-                if (isWorn && (isBad || (gone && asksDisk))) {
+                if (isAffected && (isBad || (gone && isDirect))) {
                     throw new IOException("Input/output error");
                 }
                 return super.read(into, position);
@@ -98,8 +98,8 @@ final class WornDisk extends FilterFileSystemProvider {
             @Override
             public MappedByteBuffer map(MapMode mode, long position, long bytes) throws IOException {
                 MappedByteBuffer mapped = super.map(mode, position, bytes);
-                if (isWorn && failsInMappings) {
-                    // To read behind a file's end is the same to the system.
+                if (isAffected && failsInMappings) {
+                    // Reading past the end of a mapped file causes the same fault.
                     cut(path, 0);
                 }
                 return mapped;
